@@ -3,7 +3,7 @@ info:
   title: Quorate
   version: 0.4.0
   description: |
-    Quorate writes each SQL transaction atomically to several database nodes, and keeps serving when nodes fail.
+    Quorate is replicated SQLite. It writes each transaction atomically to several nodes, and keeps serving when nodes fail.
 
     **Writing.** `POST /v1/transactions` runs one transaction, on every node that its mode requires or on none. In
     `quorum` mode, a majority of the nodes must have it and the others catch up. In `dual_write` mode, every node must
@@ -524,6 +524,10 @@ paths:
               type: string
               minLength: 1
             example: CREATE TABLE author (id INTEGER PRIMARY KEY, name TEXT); INSERT INTO author (name) VALUES ('Ada');
+          application/octet-stream:
+            schema:
+              type: string
+              format: binary
       responses:
         '200':
           description: All statements have run, and are committed unless it was a dry run.
@@ -666,14 +670,14 @@ paths:
           means, an existing column refuses it, and a new one is TEXT.
         - With `create=true`, a column is INTEGER or REAL only if that changes no value, so `007` stays text. A later
           value that would change is an error, which `types` avoids.
-        - The response is always NDJSON, as for any `table`. Its last line also has `ignored`, the rows that a
+        - The response is never a receipt, as for any `table`. Its last line also has `ignored`, the rows that a
           constraint or trigger left out, and `notes`, sentences that say what was skipped or converted. With
           `create=true`, `columns` has the names that the new table got.
         - If an import with `create=true` and without an `Idempotency-Key` fails, its table is dropped. Otherwise the
           committed rows remain: send the corrected file with the same key, or with `skip_rows`.
         - `preview=true` changes nothing, and returns how the body would be read. The first 5 MiB of a file are enough
           for it, wherever they end.
-        - A server with `QUORATE_COMPAT=0.3` in its environment has that release's defaults for `titles`, `spaces`,
+        - A cluster whose `compatibility` is 0.3 or 0.4 has that release's defaults for `titles`, `spaces`,
           `empty_rows`, `repeated_headers` and `conversions`.
       parameters:
         - name: sql
@@ -695,13 +699,11 @@ paths:
           description: CSV only. Creates `table`, which must not exist yet.
           schema:
             type: boolean
-            default: false
         - name: preview
           in: query
           description: CSV only. Changes nothing, and returns a `CsvPreview`.
           schema:
             type: boolean
-            default: false
         - name: separator
           in: query
           description: CSV only. Detected by default.
@@ -780,7 +782,6 @@ paths:
           schema:
             type: integer
             minimum: 0
-            default: 0
         - name: rows_per_transaction
           in: query
           description: From 1 to 1,000,000, or `all`.
@@ -812,9 +813,15 @@ paths:
           description: |
             With `false`, the response waits for the end and has only the last line, and every failure gets an ordinary
             error response. Use it in a browser, which may drop the last line of a response that is cut off.
+            The default is `true`. For `application/octet-stream`, it is `false`, and that line is sent as JSON.
           schema:
             type: boolean
-            default: true
+        - name: format
+          in: query
+          description: What a body of the type `application/octet-stream` holds. Without it, such a body gets 415.
+          schema:
+            type: string
+            enum: [ndjson, csv]
       requestBody:
         required: true
         description: One JSON array or object a line, or CSV.
@@ -831,6 +838,10 @@ paths:
             example: |
               id;owner;balance
               1;Ada;100
+          application/octet-stream:
+            schema:
+              type: string
+              format: binary
       responses:
         '200':
           description: With `all`, the transaction is committed. Otherwise the first one is, and the lines report all of them.
@@ -851,6 +862,7 @@ paths:
                 anyOf:
                   - $ref: '#/components/schemas/TransactionReceipt'
                   - $ref: '#/components/schemas/CsvPreview'
+                  - $ref: '#/components/schemas/IngestSummary'
               example:
                 transaction_id: 7f3c9a52-18
                 index: 4711
@@ -960,12 +972,15 @@ paths:
           schema:
             type: string
           example: SELECT id, owner FROM account WHERE balance > ?
+        # openapi-python-client confuses this name with a variable of its own. It skips a parameter that has `content`.
         - name: params
           in: query
           description: The parameters as JSON text, an array or an object, as in the body of POST.
-          schema:
-            type: string
-          example: '[10]'
+          content:
+            text/plain:
+              schema:
+                type: string
+              example: '[10]'
         - name: consistency
           in: query
           description: What the read must see. See `QueryRequest`.
@@ -1005,6 +1020,11 @@ paths:
         - $ref: '#/components/parameters/Integers'
         - $ref: '#/components/parameters/Formulas'
         - $ref: '#/components/parameters/RequestId'
+        - name: bind
+          in: query
+          description: Another name for `params`, for generated clients that lack it. Send only one of them.
+          schema:
+            type: string
       responses:
         '200':
           $ref: '#/components/responses/QueryAnswer'
@@ -3274,6 +3294,7 @@ paths:
           schema:
             type: string
         - $ref: '#/components/parameters/RequestId'
+        - $ref: '#/components/parameters/Disk'
       responses:
         '200':
           description: The page.
@@ -3318,6 +3339,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/DatabaseName'
         - $ref: '#/components/parameters/RequestId'
+        - $ref: '#/components/parameters/Disk'
       responses:
         '200':
           $ref: '#/components/responses/Database'
@@ -3424,7 +3446,7 @@ paths:
       operationId: patchDatabase
       x-permission: admin
       summary: Change a database's size limit
-      description: Omitted fields are unchanged. `main` cannot have a limit.
+      description: Omitted fields are unchanged. `main` cannot have a limit, nor a large volume one far below its size.
       parameters:
         - $ref: '#/components/parameters/DatabaseName'
         - $ref: '#/components/parameters/RequestId'
@@ -3632,6 +3654,46 @@ paths:
           $ref: '#/components/responses/HttpError'
 
   /v1/owner:
+    get:
+      tags: [Pages]
+      operationId: getOwner
+      x-permission: database_admin
+      summary: Tell which mount is the only writer
+      description: Returns the exclusive mount that owns the database, if there is one. `main` gets 501.
+      parameters:
+        - $ref: '#/components/parameters/DatabaseId'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The owner.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Ownership'
+              example: {is_owned: true, host: web1, directory: /mnt/db, has_lease: true}
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/HttpError'
     put:
       tags: [Pages]
       operationId: putOwner
@@ -4537,6 +4599,188 @@ paths:
         default:
           $ref: '#/components/responses/HttpError'
 
+  /v1/settings:
+    get:
+      tags: [Cluster]
+      operationId: getSettings
+      x-permission: admin
+      summary: List the settings
+      description: |
+        Every option of `quorate serve`, with the cluster's value and the nodes' own. Without a leader, the values are the
+        last that this node knows.
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: All settings.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/SettingList'
+              example:
+                {settings: [{name: statement-time-ms, scope: cluster, group: SQL limits, description: How long a query may run., value_name: MS,
+                 list: false, file: false, common: true, default: '10000', value: 30s, overrides: []}]}
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/HttpError'
+  /v1/settings/{name}:
+    get:
+      tags: [Cluster]
+      operationId: getSetting
+      x-permission: admin
+      summary: Read a setting
+      description: |
+        One item of `GET /v1/settings`.
+      parameters:
+        - $ref: '#/components/parameters/SettingName'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The setting.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Setting'
+              example:
+                {name: statement-time-ms, scope: cluster, group: SQL limits, description: How long a query may run., value_name: MS,
+                 list: false, file: false, common: true, default: '10000', value: 30s, overrides: []}
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/HttpError'
+    put:
+      tags: [Cluster]
+      operationId: putSetting
+      x-permission: admin
+      summary: Change a setting of the cluster
+      description: |
+        Each node tries the value first. If it is invalid, or a node cannot use it, the response is 400 with the cause.
+        `backup-to` requires every data node to respond, and setting it resumes paused backups. The change is audited, and
+        needs no restart. In a cluster of an earlier release, it includes `POST /v1/cluster/upgrade`.
+      parameters:
+        - $ref: '#/components/parameters/SettingName'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/SettingChange'
+            example:
+              value: 30s
+      responses:
+        '200':
+          description: The value is in effect, except where `warnings` says otherwise.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Setting'
+              example:
+                {name: statement-time-ms, scope: cluster, group: SQL limits, description: How long a query may run., value_name: MS,
+                 list: false, file: false, common: true, default: '10000', value: 30s, overrides: []}
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskFull'
+        default:
+          $ref: '#/components/responses/HttpError'
+    delete:
+      tags: [Cluster]
+      operationId: deleteSetting
+      x-permission: admin
+      summary: Return a setting to its default
+      description: |
+        It is checked like any change. `compatibility` cannot be unset.
+      parameters:
+        - $ref: '#/components/parameters/SettingName'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The cluster has no value for it.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/Setting'
+              example:
+                {name: statement-time-ms, scope: cluster, group: SQL limits, description: How long a query may run., value_name: MS,
+                 list: false, file: false, common: true, default: '10000', value: null, overrides: []}
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskFull'
+        default:
+          $ref: '#/components/responses/HttpError'
   /v1/cluster:
     get:
       tags: [Cluster]
@@ -5027,6 +5271,61 @@ paths:
         default:
           $ref: '#/components/responses/HttpError'
 
+  /v1/cluster/upgrade:
+    post:
+      tags: [Cluster]
+      operationId: postClusterUpgrade
+      x-permission: admin
+      summary: Finish a rolling upgrade
+      description: |
+        Moves the cluster's users and settings into its catalog. No node can go back to release 0.4 afterwards. The first
+        volume, cluster setting or `database_admin` does the same, and a new cluster begins this way. Every node must be
+        up and run this release; otherwise the response is 503. Repeating the request changes nothing.
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: false
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/UpgradeRequest'
+            example:
+              timeout_ms: 10000
+      responses:
+        '200':
+          description: The cluster is upgraded.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/UpgradeResult'
+              example:
+                index: 4712
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/HttpError'
+
   /v1/cluster/verify:
     post:
       tags: [Cluster]
@@ -5233,6 +5532,178 @@ paths:
           $ref: '#/components/responses/Unauthenticated'
         '403':
           $ref: '#/components/responses/NotPermitted'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskFull'
+        default:
+          $ref: '#/components/responses/HttpError'
+
+  /v1/log:
+    get:
+      tags: [Backup]
+      operationId: getLog
+      x-permission: database_admin
+      summary: List commits from the backup
+      description: |
+        Lists the commits of a database or a volume, oldest first, with the tables or files that they changed. Requires the
+        continuous backup. Each line has a `type`:
+
+        | type | fields |
+        |---|---|
+        | `range` | the indexes `from` and `to`, and `backup_begins`. It comes before all results |
+        | `commit` | `index`, `time`, `writers`, `bytes`, and `text` for people. `tables` has counts of rows, in a volume with their `file`. `files` has up to 100 of `path` and `change`. `is_itemized` is false if `text` says more, such as a schema change |
+        | `progress` | `step`, `done`, and `total`, which is 0 if it is unknown |
+        | `note` | `text`, which the user should read |
+        | `end` | none |
+        | `error` | `error`, a problem. It replaces `end` |
+      parameters:
+        - name: from
+          in: query
+          description: Begin after this index, or at this time of RFC 3339. By default, where the backup begins.
+          schema:
+            type: string
+        - $ref: '#/components/parameters/DiffTo'
+        - $ref: '#/components/parameters/DiffTable'
+        - $ref: '#/components/parameters/DiffDeleted'
+        - name: file
+          in: query
+          description: In a volume, only this file or directory.
+          schema:
+            type: string
+        - name: limit
+          in: query
+          description: Only the last commits. For those before them, set `to` below the first index.
+          schema:
+            type: integer
+            minimum: 1
+            maximum: 1000
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: One JSON object on each line. The response is complete only if the last has the type `end`.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/x-ndjson:
+              schema:
+                type: string
+              example: |
+                {"type":"range","from":811,"to":812,"backup_begins":{"index":3,"time":"2026-04-24T08:00:00Z"}}
+                {"type":"commit","index":812,"time":"2026-05-01T12:30:07.412Z","writers":["ada"],"bytes":310,"text":"account: 1 deleted","is_itemized":true,"tables":[{"name":"account","inserted":0,"changed":0,"deleted":1}],"files":[]}
+                {"type":"end"}
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '412':
+          $ref: '#/components/responses/NoBackup'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskFull'
+        default:
+          $ref: '#/components/responses/HttpError'
+
+  /v1/diff:
+    get:
+      tags: [Backup]
+      operationId: getDiff
+      x-permission: database_admin
+      summary: Compare two points in time
+      description: |
+        Restores two states from the continuous backup, and compares their rows, or the files of a volume. The lines are
+        those of `GET /v1/log`, with these in place of `commit`:
+
+        | type | fields |
+        |---|---|
+        | `schema` | `kind`, `name`, and the SQL `before` and `after`, or null |
+        | `table` | `name`, `columns`, `key`, and the counts `inserted`, `changed` and `deleted`. All come before the first row |
+        | `row` | `table`, and the values `before` and `after`, or null. In a row of more than 8 MiB, a long value is `{"omitted_bytes":N}` |
+        | `file` | `path`, `kind` (`file`, `directory`, `link`), `change` (`added`, `changed`, `deleted`, `metadata`), `bytes_before`, `bytes_after`, `is_sqlite` |
+        | `sql` | `text`, the next chunk of the reversing script |
+      parameters:
+        - name: from
+          in: query
+          required: true
+          description: The earlier point, as an index or a time of RFC 3339.
+          schema:
+            type: string
+          example: '811'
+        - $ref: '#/components/parameters/DiffTo'
+        - $ref: '#/components/parameters/DiffTable'
+        - $ref: '#/components/parameters/DiffDeleted'
+        - name: file
+          in: query
+          description: In a volume, compare the rows of this SQLite file.
+          schema:
+            type: string
+        - name: limit
+          in: query
+          description: The rows to send for each table; 20 if it is omitted. The counts include all.
+          schema:
+            type: integer
+            minimum: 0
+        - name: reverse_sql
+          in: query
+          description: Instead of rows, send SQL that reverses the difference. Requires `table`.
+          schema:
+            type: boolean
+            default: false
+        - name: fire_triggers
+          in: query
+          description: With `reverse_sql`, accept that the tables' triggers fire.
+          schema:
+            type: boolean
+            default: false
+        - $ref: '#/components/parameters/Integers'
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: One JSON object on each line. The response is complete only if the last has the type `end`.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/x-ndjson:
+              schema:
+                type: string
+              example: |
+                {"type":"range","from":811,"to":812,"backup_begins":{"index":3,"time":"2026-04-24T08:00:00Z"}}
+                {"type":"table","name":"account","columns":["id","owner"],"key":["id"],"inserted":0,"changed":0,"deleted":1}
+                {"type":"row","table":"account","before":[3,"Alan"],"after":null}
+                {"type":"end"}
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '412':
+          $ref: '#/components/responses/NoBackup'
         '429':
           $ref: '#/components/responses/Overloaded'
         '500':
@@ -5611,6 +6082,20 @@ components:
       description: A user's name and password.
 
   parameters:
+    SettingName:
+      name: name
+      in: path
+      required: true
+      description: An option of `quorate serve`, without its dashes.
+      schema:
+        type: string
+      example: statement-time-ms
+    Disk:
+      name: disk
+      in: query
+      description: Adds `disk_bytes` to each database.
+      schema:
+        type: boolean
     DatabaseName:
       name: name
       in: path
@@ -5671,6 +6156,27 @@ components:
         type: string
         enum: [keep, escape]
         default: keep
+    DiffTo:
+      name: to
+      in: query
+      description: The later point, as an index or a time of RFC 3339. By default, now.
+      schema:
+        type: string
+    DiffTable:
+      name: table
+      in: query
+      description: Only these tables.
+      schema:
+        type: array
+        items:
+          type: string
+    DiffDeleted:
+      name: deleted
+      in: query
+      description: Only deleted rows and files.
+      schema:
+        type: boolean
+        default: false
     Integers:
       name: integers
       in: query
@@ -6109,6 +6615,26 @@ components:
             $ref: '#/components/schemas/LiveEvent'
           example: |
             data: {"type":"result","columns":["n"],"types":[""],"rows":[[2]],"truncated":false,"index":4711,"node":"n1"}
+    NoBackup:
+      description: '`precondition_failed`: the server has no continuous backup.'
+      headers:
+        Quorate-Index:
+          $ref: '#/components/headers/QuorateIndex'
+        X-Request-Id:
+          $ref: '#/components/headers/XRequestId'
+      content:
+        application/problem+json:
+          schema:
+            $ref: '#/components/schemas/Problem'
+          example:
+            type: /problems/precondition_failed
+            title: Version changed
+            status: 412
+            detail: Earlier states come from the continuous backup, which is not set up, or is paused.
+            code: precondition_failed
+            retryable: false
+            outcome: not_applied
+            request_id: 8e4ed8494c507ba3
     VersionDiffers:
       description: |
         `precondition_failed`: the row has another `ETag` than If-Match names, or it is there in spite of `If-None-Match: *`.
@@ -6192,7 +6718,7 @@ components:
     TooLarge:
       description: |
         `limit_exceeded`: the request passes a limit, which `detail` names. `result_too_large`: its result would.
-        With the reason `database_full`, the write would make the database larger than its `max_bytes`.
+        With the reason `database_full`, the write would make the database, or its kept results, larger than `max_bytes` allows.
       headers:
         Quorate-Index:
           $ref: '#/components/headers/QuorateIndex'
@@ -6523,6 +7049,36 @@ components:
             type: array
             items:
               $ref: '#/components/schemas/Value'
+    IngestSummary:
+      type: object
+      description: What a complete upload has committed.
+      required: [end, rows, transactions]
+      properties:
+        end:
+          type: boolean
+          description: Always true.
+        rows:
+          type: integer
+          format: int64
+          description: The number of rows.
+        transactions:
+          type: integer
+          format: int64
+          description: The number of transactions.
+        ignored:
+          type: integer
+          format: int64
+          description: How many rows a constraint or trigger left out.
+        notes:
+          type: array
+          description: What was skipped or converted.
+          items:
+            type: string
+        columns:
+          type: array
+          description: With `create=true`, the columns of the new table.
+          items:
+            type: string
     CsvPreview:
       type: object
       description: How the first 4 MiB of a CSV file are read.
@@ -7659,8 +8215,11 @@ components:
 
     Role:
       type: string
-      enum: [none, read, write, admin]
+      enum: [none, read, write, admin, database_admin]
       description: |
+        A user whose own role is `database_admin` is an admin of `main`, but not of the cluster. The first one upgrades the
+        cluster, like `POST /v1/cluster/upgrade`. In any other database, it means `admin`.
+
         What the user may do with all tables that `tables` does not name. `write` includes changing the schema, unless
         `tables` takes away a right. An `admin` may do everything in the database, such as restoring it. An admin of
         `main` is an admin of the cluster: they also manage users, nodes, webhooks and all other databases.
@@ -7742,6 +8301,11 @@ components:
           format: int64
           minimum: 0
           description: Its size on the leader.
+        disk_bytes:
+          type: integer
+          format: int64
+          minimum: 0
+          description: With `disk=true`, the size of its files on the leader, including the WAL, kept results and history.
         max_bytes:
           type: integer
           format: int64
@@ -7799,6 +8363,23 @@ components:
           minimum: 1
           nullable: true
           description: The size limit; null removes it.
+    Ownership:
+      type: object
+      description: The exclusive mount that owns a database.
+      required: [is_owned]
+      properties:
+        is_owned:
+          type: boolean
+          description: If false, the other fields are absent.
+        host:
+          type: string
+          description: The mount's host.
+        directory:
+          type: string
+          description: Its mount point. Absent if the leader has no recent report from it.
+        has_lease:
+          type: boolean
+          description: False once it has been silent for longer than its lease.
     OwnerRequest:
       type: object
       description: The mount that is to own a database.
@@ -8075,6 +8656,26 @@ components:
           description: The tokens, by id.
           items:
             $ref: '#/components/schemas/Token'
+        join_tokens:
+          type: array
+          description: The join tokens that are neither used nor expired, by id. Absent if there are none.
+          items:
+            $ref: '#/components/schemas/UnusedJoinToken'
+    UnusedJoinToken:
+      type: object
+      description: A token with which one machine can still join.
+      required: [id, expires_ms]
+      properties:
+        id:
+          type: string
+          description: '`DELETE /v1/tokens/{id}` revokes it.'
+        expires_ms:
+          type: integer
+          format: int64
+          description: When it expires, as Unix time in milliseconds.
+        replaces:
+          type: string
+          description: The node whose place the new machine takes.
     TokenRequest:
       type: object
       description: The token to create.
@@ -8350,6 +8951,22 @@ components:
           minimum: 0
           maximum: 99
 
+    UpgradeRequest:
+      type: object
+      description: How long the upgrade may take.
+      additionalProperties: false
+      properties:
+        timeout_ms:
+          $ref: '#/components/schemas/Timeout'
+
+    UpgradeResult:
+      type: object
+      description: An index at which the cluster is upgraded.
+      required: [index]
+      properties:
+        index:
+          $ref: '#/components/schemas/Index'
+
     VerifyRequest:
       type: object
       description: How long the comparison may take.
@@ -8363,6 +8980,9 @@ components:
       description: The cluster as one node sees it.
       required: [cluster_id, mode, term, commit_index, leader, source, nodes]
       properties:
+        upgraded:
+          description: Whether the cluster has the format of `POST /v1/cluster/upgrade`. Always false with PostgreSQL.
+          type: boolean
         cluster_id:
           description: The id that all its databases carry.
           type: string
@@ -8392,6 +9012,126 @@ components:
           $ref: '#/components/schemas/Health'
         backup:
           $ref: '#/components/schemas/BackupState'
+        settings:
+          $ref: '#/components/schemas/SettingsState'
+    SettingsState:
+      type: object
+      description: Where the nodes disagree about settings, or cannot follow them.
+      required: [compatibility, backups_paused, differences, problems]
+      properties:
+        compatibility:
+          type: string
+          description: The release that this process follows where releases give different results.
+        backups_paused:
+          type: boolean
+          description: The cluster was restored or recovered, and `backup-to` has not been set again.
+        differences:
+          type: array
+          items:
+            $ref: '#/components/schemas/SettingRemark'
+          description: A node's own value differs from the cluster's, or, without one, from another data node's.
+        problems:
+          type: array
+          items:
+            $ref: '#/components/schemas/SettingRemark'
+          description: A node cannot put a setting into effect.
+    SettingRemark:
+      type: object
+      description: A remark about one setting on one node.
+      required: [name, node, detail]
+      properties:
+        name:
+          type: string
+          description: The setting.
+        node:
+          type: string
+          description: The node's id.
+        detail:
+          type: string
+          description: A sentence for people.
+    SettingList:
+      type: object
+      description: All settings.
+      required: [settings]
+      properties:
+        settings:
+          type: array
+          items:
+            $ref: '#/components/schemas/Setting'
+          description: In the order of `quorate serve --help`.
+    Setting:
+      type: object
+      description: A setting, and its values.
+      required: [name, scope, group, description, value_name, list, file, common, default, value, overrides]
+      properties:
+        name:
+          type: string
+          description: The option, without its dashes.
+        scope:
+          type: string
+          description: Either `cluster` or `node`. Only the former can be changed here.
+        group:
+          type: string
+          description: Its heading in the reference.
+        description:
+          type: string
+          description: What it means.
+        value_name:
+          type: string
+          description: The form of a value, such as `MS`.
+        list:
+          type: boolean
+          description: It accepts several values, one on each line.
+        file:
+          type: boolean
+          description: It may name a file, which the nodes pass on. The value is then `secret:` and a digest.
+        common:
+          type: boolean
+          description: It is one of the twenty settings that most installations need.
+        default:
+          type: string
+          nullable: true
+          description: The default, if it has one.
+        value:
+          type: string
+          nullable: true
+          description: The cluster's value, if it has one.
+        overrides:
+          type: array
+          items:
+            $ref: '#/components/schemas/SettingOverride'
+          description: The nodes that have a value of their own.
+        warnings:
+          type: array
+          items:
+            type: string
+          description: After a change, what to know about it, such as the nodes that keep another value.
+    SettingOverride:
+      type: object
+      description: A node's own value.
+      required: [node, value, source]
+      properties:
+        node:
+          type: string
+          description: The node's id.
+        value:
+          type: string
+          description: The value, without any password.
+        source:
+          type: string
+          description: The option, the variable, or the line of a file.
+    SettingChange:
+      type: object
+      description: A new value.
+      required: [value]
+      additionalProperties: false
+      properties:
+        value:
+          type: string
+          description: As the option accepts it. A list has one item on each line. An integer or an array of strings works too.
+        content:
+          type: string
+          description: The text of the file that `value` names. It is required for a file, unless `value` names a secret that the node has.
     Health:
       type: object
       description: How the process that you asked judges itself and its cluster.
@@ -8427,7 +9167,7 @@ components:
           type: string
     BackupState:
       type: object
-      description: The continuous backup. It is `failing` while a data node lacks `backup-to`. Absent if the cluster has none.
+      description: The continuous backup. It is `failing` while a data node lacks `backup-to`, and with `backups_paused`. Absent if the cluster has none.
       required: [state, restore_check]
       properties:
         state:
@@ -8443,6 +9183,17 @@ components:
           description: Everything that was written before this time is in the backup.
           type: string
           format: date-time
+        databases:
+          type: object
+          description: Which databases can be restored. Absent while none is known to be.
+          required: [index, unrestorable, unrestorable_count]
+          properties:
+            index: {type: integer, format: int64, description: All databases but the unrestorable ones restore up to this log entry.}
+            unrestorable:
+              type: array
+              description: The names of up to 100 databases that need a new snapshot first.
+              items: {type: string}
+            unrestorable_count: {type: integer, description: The number of all such databases.}
         restore_check:
           $ref: '#/components/schemas/RestoreCheck'
     RestoreCheck:

@@ -68,7 +68,8 @@ void add_core_limits(std::vector<Setting>& settings) {
       "max-result-memory-bytes", limits,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.result_memory_bytes; },
       "Memory for running SQL, results and unsent responses; "
-      "above it, 429. One query may use a quarter of it, one transaction half."));
+      "above it, 429. One query may use a quarter of it, one transaction half. "
+      "Caches and open transactions get what is left, up to half, and otherwise use the disk."));
   add(count(
       "max-queue-transactions", limits, kMany,
       [](ServeConfig& c) -> auto& { return c.cluster.limits.queue_transactions; },

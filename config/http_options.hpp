@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "core/runtime/usable_cores.hpp"
+#include "core/util/live.hpp"
 
 namespace quorate {
 
@@ -15,11 +16,11 @@ namespace quorate {
 // for.
 struct HttpLimits {
   // Per request.
-  std::size_t body_bytes = 16UL * 1024 * 1024;
+  Live<std::size_t> body_bytes = 16UL * 1024 * 1024;
   // For the file sent to POST /v1/restore.
-  std::uint64_t restore_bytes = 1024UL * 1024 * 1024 * 1024;
+  Live<std::size_t> restore_bytes = 1024UL * 1024 * 1024 * 1024;
   // For an upload to POST /v1/ingest.
-  std::uint64_t ingest_bytes = 1024UL * 1024 * 1024 * 1024;
+  Live<std::size_t> ingest_bytes = 1024UL * 1024 * 1024 * 1024;
   // Uploads that are ingested at the same time.
   std::size_t ingests = 20;
   // All header fields of a request together.
@@ -27,9 +28,9 @@ struct HttpLimits {
   // The request target: path and query string.
   std::size_t target_bytes = 8UL * 1024;
   // Nesting of arrays and objects in a body.
-  std::size_t json_depth = 64;
+  Live<std::size_t> json_depth = 64;
   // Number of values in a body.
-  std::size_t json_values = 2'000'000;
+  Live<std::size_t> json_values = 2'000'000;
   // Open at the same time. Any further ones get a 503 response and are closed.
   std::size_t connections = 10'000;
   // All large bodies that are being received or handled.

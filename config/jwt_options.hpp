@@ -20,6 +20,7 @@ struct JwtRole {
   // Empty: all tokens do.
   std::string claim = {};
   std::string value = {};
+  bool operator==(const JwtRole&) const = default;
 };
 
 struct JwtOptions {
@@ -36,6 +37,7 @@ struct JwtOptions {
   std::string database_claim;
   // The first that matches counts. If there are none, `user_claim` names a user.
   std::vector<JwtRole> roles;
+  bool operator==(const JwtOptions&) const = default;
 };
 
 }  // namespace quorate

@@ -25,6 +25,7 @@ struct BackupOptions {
   std::chrono::milliseconds check_every{24L * 3'600'000};
   // Where it does that. Empty: beside its database.
   std::string check_directory;
+  bool operator==(const BackupOptions&) const = default;
 };
 
 struct ServeConfig {

@@ -65,7 +65,8 @@ void check_paths(const ServeConfig& config, std::vector<std::string>& errors) {
       for (const char* suffix :
            {"-wal", "-shm", "-journal", "-state", "-state-wal", "-state-shm", ".closed"})
         files.push_back(resolve(node.database) + suffix);
-      files.insert(files.end(), {node.database + "-catalog", node.database + "-databases"});
+      files.insert(files.end(), {node.database + "-catalog", node.database + "-databases",
+                                 node.database + "-secrets", node.database + "-compatibility"});
     }
     files.insert(files.end(), {node.log, node.log + ".reserve"});
     const auto shared = std::ranges::find_if_not(files, is_new);
@@ -193,7 +194,7 @@ void check_together(const ServeConfig& config, std::vector<std::string>& errors)
                      " needs --peer-advertise HOST:PORT, where the other nodes reach this one.");
   }
   check_paths(config, errors);
-  if (limits.default_timeout > limits.max_timeout) {
+  if (*limits.default_timeout > *limits.max_timeout) {
     errors.push_back("--default-timeout-ms must not be longer than --max-timeout-ms.");
   }
   if (timing.heartbeat * 3 > timing.election_timeout) {

@@ -64,7 +64,7 @@ Setting milliseconds(std::string name, std::string group, Locate locate,
           .group = std::move(group),
           .value_name = "MS",
           .documentation = std::move(documentation),
-          .default_text = std::to_string(locate(config).count()),
+          .default_text = std::to_string(std::chrono::milliseconds{locate(config)}.count()),
           .apply = setter(locate, parse_milliseconds)};
 }
 

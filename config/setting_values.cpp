@@ -1,5 +1,6 @@
 #include "config/setting_values.hpp"
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <limits>
@@ -83,6 +84,19 @@ Parsed<ListenAddress> parse_listen_address(std::string_view text) {
 std::string address_text(const std::string& host, std::uint16_t port) {
   const bool is_v6 = host.find(':') != std::string::npos;
   return (is_v6 ? "[" + host + "]" : host) + ":" + std::to_string(port);
+}
+
+std::string without_password(std::string value) {
+  constexpr std::size_t kNone = std::string::npos;
+  const std::size_t scheme = value.find("://");
+  if (scheme == kNone) return value;
+  const std::size_t colon = value.find(':', scheme + 3);
+  const std::size_t at = value.rfind('@');
+  const std::size_t query = value.find('?');
+  if (at != kNone && query < at) return value.substr(0, std::min(colon, query) + 1) + "...";
+  if (query != kNone) value.replace(query + 1, kNone, "...");
+  if (at != kNone && colon < at) value.replace(colon + 1, at - colon - 1, "...");
+  return value;
 }
 
 bool is_loopback(std::string_view host) {

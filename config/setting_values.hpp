@@ -36,6 +36,9 @@ Parsed<ListenAddress> parse_listen_address(std::string_view text);
 // The reverse: puts brackets around an IPv6 address.
 std::string address_text(const std::string& host, std::uint16_t port);
 
+// Hides the password that a URI may hold, before its host or among its parameters.
+std::string without_password(std::string value);
+
 // Returns true if only this machine can connect to the address.
 bool is_loopback(std::string_view host);
 

@@ -1,4 +1,4 @@
-# Three nodes, each on a machine of its own. docs/operating/deployments.md shows how to make the Secret `quorate`,
+# Three nodes, each on a machine of its own. docs/operating/kubernetes.md shows how to make the Secret `quorate`,
 # with the certificates and the admin's token, and the Secret `quorate-backup`, with the bucket and its credentials.
 apiVersion: v1
 kind: Service

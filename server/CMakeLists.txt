@@ -40,8 +40,8 @@ if(QUORATE_SANITIZE)
 endif()
 compile_together(quorate_server
   HOT "http|json|rows"
-  WARM "backup|history|http/session_web_socket|libsql|scripts|telemetry"
-  COLD "api/(admin|pages)|backup/stores|cluster|health|history/(undo|webhooks)|joining|legacy")
+  WARM "backup|diff|history|http/session_web_socket|libsql|scripts|telemetry"
+  COLD "api/(admin|pages)|backup/stores|cluster|health|history/(undo|webhooks)|joining|legacy|settings")
 precompile_headers(quorate_server <boost/asio/co_spawn.hpp> <boost/asio/steady_timer.hpp> <common/json/json_tree.hpp>
                    <core/node/node.hpp> <server/api/handler_tools.hpp> <spdlog/spdlog.h>)
 

@@ -16,10 +16,22 @@ command_bench() {
       build release quorate quorate-bench
       exec build/release/tests/bench/quorate-bench --server build/release/quorate --commit "$commit" "--$1" "${@:2}"
       ;;
-    dump | large | turns | vectors | volume)
+    diff | dump | large | turns | vectors)
       install_packages "${TEST_PACKAGES[@]}"
       build release quorate
       exec /usr/bin/python3 -m "tests.bench.$1" "${@:2}"
+      ;;
+    app)
+      install_packages "${TEST_PACKAGES[@]}"
+      install_postgres
+      build release quorate quorate-delay
+      QUORATE_BENCH_POSTGRES=${QUORATE_BENCH_POSTGRES:-$(postgres_programs)} exec /usr/bin/python3 -m tests.bench.app "${@:2}"
+      ;;
+    volume)
+      install_packages "${TEST_PACKAGES[@]}"
+      build release quorate
+      exec /usr/bin/python3 -m tests.bench.app --parts reads transfer transfers --targets local mount commit response \
+        --delays 0 --workers 1 --seconds 1 "${@:2}"
       ;;
     bucket)
       install_packages "${TEST_PACKAGES[@]}"
@@ -29,7 +41,7 @@ command_bench() {
       ;;
     mount)
       install_packages "${TEST_PACKAGES[@]}"
-      install_for_group mount
+      install_postgres
       build release quorate
       QUORATE_BENCH_POSTGRES=$(postgres_programs) exec /usr/bin/python3 -m tests.bench.mount "${@:2}"
       ;;

@@ -2,6 +2,10 @@
 # Checks and formats the sources.
 source tools/build.sh
 
+# The compiler's settings for malloc save a quarter of clang-tidy's time.
+GLIBC_TUNABLES=$(sed -n 's/.*"GLIBC_TUNABLES": "\(.*\)".*/\1/p' CMakePresets.json)
+export GLIBC_TUNABLES
+
 cpp_files() { git ls-files '*.cpp' '*.hpp'; }
 
 check_file_names() {
@@ -26,6 +30,7 @@ command_lint() {
   check_file_names || bad=1
   /usr/bin/python3 -m tools.includes || bad=1
   /usr/bin/python3 -m tools.duplicate_types || bad=1
+  /usr/bin/python3 -m tools.main_questions || bad=1
   shellcheck --external-sources dev tools/*.sh .ci/run deploy/debian/p* tests/packages/*.sh || bad=1
   cpp_files | xargs clang-format-19 --dry-run -Werror || bad=1
   ((bad == 0)) && echo "lint: clean"

@@ -78,10 +78,20 @@ command_fuzz_api() {
 }
 
 command_released() {
+  local release binary servers=()
   setup
   build release quorate
   [[ ${1:-} == 2aa78ee ]] || { install_for_group api; start_postgres; }
-  /usr/bin/python3 -m tools.released "$@"
+  install_for_group sdk
+  for release in 2aa78ee 661975b de06dacc "$LAST_RELEASE"; do
+    # A build takes a quarter of an hour, so --changed does without the older ones that are missing.
+    if [[ $release == "$LAST_RELEASE" || -x $(kept_release "$release") ||
+      ($* != *--changed* && ${1:-$release} == "$release") ]]; then
+      binary=$(release_binary "$release")
+      servers+=("--server=$release=$binary")
+    fi
+  done
+  /usr/bin/python3 -m tools.released "$@" "${servers[@]}"
 }
 
 # upgrades [REF]: from the last release, or from 0.2 or 0.3.

@@ -1,4 +1,4 @@
-"""Runs the API tests of earlier releases, taken from git history, against today's binary.
+"""Runs the tests of earlier releases' API and clients on today's binary, in clusters that the release has created.
 
 A test may fail only if tests/released_exceptions.toml says why, and then it must fail. One that could only fail by
 waiting for its timeout, or that only checks the release's own documents, is marked with `skip` there, and is not run.
@@ -6,7 +6,6 @@ waiting for its timeout, or that only checks the release's own documents, is mar
 
 import argparse
 import os
-import shlex
 import shutil
 import subprocess
 import sys
@@ -19,15 +18,15 @@ from xml.etree import ElementTree
 from tools.changed_tests import changed_tests
 from tools.new_files import NoHistoryError, require_commit
 
-# Each release with the settings that its clients need today, the oldest first.
-RELEASES = {
-    "2aa78ee": {"QUORATE_LEGACY_ROLES": "true"},
-    "661975b": {},
-    "de06dacc": {},
-    "fde1d31b": {},
-}
+# Each release with its version, the oldest first.
+RELEASES = {"2aa78ee": "0.1", "661975b": "0.2", "de06dacc": "0.3", "fde1d31b": "0.4"}
+# The names of the clients' tests begin with this.
+CLIENTS = "sdk/"
+# With --changed, these stand for the tests of a release's clients.
+SOME_CLIENT_TESTS = [f"{CLIENTS}test_clients.py::test_{name}" for name in
+                     ("values_are_exact", "a_write_whose_response_is_lost_is_not_done_again")]
 EXCEPTIONS = Path("tests/released_exceptions.toml")
-PLUGIN = Path("tests/live_directories.py")
+PLUGINS = (Path("tests/live_directories.py"), Path("tests/released_clusters.py"))
 TIMEOUT_S = 3600
 TEST_TIMEOUT_S = 600
 # A test of 661975b stops the commits of the PostgreSQL server that all share.
@@ -51,7 +50,8 @@ def unpack(release: str, tree: Path) -> None:
     archive = subprocess.run(["git", "archive", release], stdout=subprocess.PIPE, check=True).stdout
     subprocess.run(["tar", "-x", "-C", tree], input=archive, check=True)
     (tree / "build/tools").symlink_to(Path("build/tools").resolve())
-    shutil.copy(PLUGIN, tree)
+    for plugin in PLUGINS:
+        shutil.copy(plugin, tree)
     contract = tree / "tests/api/contract.py"
     contract.write_text(contract.read_text().replace(CLOSES_SCHEMAS, "pass"))
 
@@ -65,21 +65,24 @@ def tests_of_its_own(release: str, tree: Path) -> list[str]:
         return changed_tests(tree, [Path.cwd(), *later])
 
 
-def with_settings(binary: Path, settings: dict[str, str], tree: Path) -> Path:
-    """The tests clear the server's environment, so a script sets it."""
-    if not settings:
-        return binary
-    command = shlex.join(["env", *(f"{name}={value}" for name, value in settings.items()), str(binary)])
-    script = tree / "build/quorate"
-    script.write_text(f'#!/bin/sh\nexec {command} "$@"\n')
-    script.chmod(0o755)
-    return script
+def creator_of(release: str, servers: dict[str, str]) -> dict[str, str]:
+    """Returns the variables of released_clusters.py."""
+    if release in servers:
+        return {"RELEASED_CREATOR": servers[release]}
+    last = list(RELEASES)[-1]
+    print(f"{release}: its server is not built, so {last} creates the clusters, marked as from {RELEASES[release]}")
+    return {"RELEASED_CREATOR": servers[last], "RELEASED_NOTE": RELEASES[release]}
+
+
+def path_of(test: str) -> str:
+    return f"tests/{test}" if test.startswith(CLIENTS) else f"tests/api/{test}"
 
 
 def read_outcomes(report: Path) -> Outcomes:
     outcomes = Outcomes()
     for case in ElementTree.parse(report).iter("testcase"):
-        name = f"{case.get('classname', '').rpartition('.')[2]}.py::{case.get('name')}"
+        package, _, module = case.get("classname", "").rpartition(".")
+        name = f"{CLIENTS if package.endswith('sdk') else ''}{module}.py::{case.get('name')}"
         if problems := case.findall("failure") + case.findall("error"):
             outcomes.failed[name] = problems[0].get("message", "").partition("\n")[0]
         else:
@@ -106,23 +109,38 @@ def judge(outcomes: Outcomes, exceptions: set[str], files: list[str]) -> list[st
     ]
 
 
-def check_release(release: str, files: list[str], only_changed: bool, binary: Path) -> bool:
-    exceptions = read_exceptions(release)
+def check_release(release: str, files: list[str], only_changed: bool, variables: dict[str, str]) -> bool:
     tree = Path("build/released", release).resolve()
     unpack(release, tree)
     if only_changed:
-        files = [test for test in tests_of_its_own(release, tree) if not files or test.split("::")[0] in files]
-        if not set(files) - read_exceptions(release, is_skipped=True):
-            print(f"{release}: none of its tests has changed")
-            return True
-    log, report = tree.with_suffix(".log"), tree / "build/report.xml"
-    print(f"{release}: running its tests, see {os.path.relpath(log)}", flush=True)
-    tests = [f"tests/api/{file}" for file in files] or ["tests/api"]
+        own = tests_of_its_own(release, tree) + (SOME_CLIENT_TESTS if (tree / "clients").exists() else [])
+        chosen = [test for test in own if not files or test.split("::")[0] in files]
+    else:
+        chosen = files or [group + file.name for group in ("", CLIENTS)
+                           for file in sorted((tree / path_of(group)).glob("test_*.py"))]
+    chosen = [test for test in chosen if test not in read_exceptions(release, is_skipped=True)]
+    # Each group has a conftest.py of its own.
+    groups = {group: [test for test in chosen if path_of(test).startswith(f"tests/{group}/")]
+              for group in ("api", "sdk")}
+    results = [check_group(release, group, tests, variables) for group, tests in groups.items() if tests]
+    if not results:
+        print(f"{release}: none of its tests has changed")
+    return all(results)
+
+
+def check_group(release: str, group: str, files: list[str], variables: dict[str, str]) -> bool:
+    exceptions = read_exceptions(release)
+    tree = Path("build/released", release).resolve()
+    log, report = tree.with_suffix(f".{group}.log"), tree / f"build/{group}.xml"
+    print(f"{release}: running its tests/{group}, see {os.path.relpath(log)}", flush=True)
+    tests = list(map(path_of, files))
     command = [sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", "--rootdir=.", f"--junitxml={report}"]
-    command += [f"--timeout={TEST_TIMEOUT_S}", f"--numprocesses={WORKERS[release]}"]
-    command += ["--dist=loadfile", "--durations=20", "-p", PLUGIN.stem]
-    command += [f"--deselect=tests/api/{name}" for name in read_exceptions(release, is_skipped=True)]
-    environment = {**os.environ, "QUORATE_BINARY": str(with_settings(binary, RELEASES[release], tree))}
+    command += [f"--timeout={TEST_TIMEOUT_S}", f"--numprocesses={WORKERS[release] if group == 'api' else 0}"]
+    command += ["--dist=loadfile", "--durations=20", *(word for plugin in PLUGINS for word in ("-p", plugin.stem))]
+    command += [f"--deselect={path_of(name)}" for name in read_exceptions(release, is_skipped=True)]
+    environment = {**os.environ, **variables}
+    environment["RELEASED_VERSION"] = RELEASES[release]
+    environment.pop("QUORATE_COMPAT", None)
     environment.pop("CI", None)  # with it, pytest takes minutes to show how two large documents differ
     with log.open("w") as output:
         limited = ["timeout", "--foreground", "--signal=INT", "--kill-after=60", str(TIMEOUT_S), *command, *tests]
@@ -144,11 +162,12 @@ def check_release(release: str, files: list[str], only_changed: bool, binary: Pa
 def main() -> int:
     parser = argparse.ArgumentParser(prog="./dev released", description=__doc__)
     parser.add_argument("release", nargs="?", choices=RELEASES, help="default: each in turn")
-    parser.add_argument("files", nargs="*", metavar="FILE", help="files of its tests/api, such as test_rows.py")
+    parser.add_argument("files", nargs="*", metavar="FILE", help="such as test_rows.py, or sdk/test_clients.py")
     parser.add_argument("--changed", action="store_true", help="only tests that differ from all later ones")
+    parser.add_argument("--server", action="append", required=True, metavar="RELEASE=PATH", help="./dev adds these")
     arguments = parser.parse_args()
     releases = [arguments.release] if arguments.release else list(RELEASES)
-    files = [Path(file).name for file in arguments.files]
+    files = [file.removeprefix("tests/").removeprefix("api/") for file in arguments.files]
     binary = Path(os.environ.get("QUORATE_BINARY", "build/release/quorate")).resolve()
     if not binary.is_file():
         parser.error(f"{binary} does not exist.")
@@ -158,7 +177,8 @@ def main() -> int:
     except NoHistoryError as error:
         print(f"released: {error}", file=sys.stderr)
         return 2
-    results = [check_release(release, files, arguments.changed, binary) for release in releases]
+    servers, today = dict(each.split("=", 1) for each in arguments.server), {"QUORATE_BINARY": str(binary)}
+    results = [check_release(each, files, arguments.changed, today | creator_of(each, servers)) for each in releases]
     return 0 if all(results) else 1
 
 

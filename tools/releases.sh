@@ -10,12 +10,17 @@ unpack_release() {
   fi
 }
 
+# kept_release REF: prints where that commit's server is, once it is built.
+kept_release() {
+  echo "${XDG_CACHE_HOME:-$HOME/.cache}/quorate/releases/$(git rev-parse "$1^{commit}")-debian$(debian_version)/quorate"
+}
+
 # release_binary REF: prints the path of that commit's server. It is built once, without optimisation, which takes a
 # third of the time, and kept in ~/.cache/quorate/releases.
 release_binary() {
   local commit kept source=build/former
   commit=$(git rev-parse --verify --quiet "$1^{commit}") || die "this clone does not have $1; run git fetch --unshallow"
-  kept=${XDG_CACHE_HOME:-$HOME/.cache}/quorate/releases/$commit-debian$(debian_version)/quorate
+  kept=$(kept_release "$commit")
   if [[ ! -x $kept ]]; then
     echo "dev: building the release $1" >&2
     rm -rf "$source"

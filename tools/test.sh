@@ -145,7 +145,7 @@ prepare() {
   if [[ $preset == release ]]; then setup; else install_packages "${BUILD_PACKAGES[@]}" "${SANITIZER_PACKAGES[@]}" python3; fi
   for group in "$@"; do install_for_group "$group"; done
   ((${#targets[@]} == 0)) || build "$preset" "${targets[@]}"
-  if [[ $preset == release && " $* " == *" cluster "* ]]; then
+  if [[ $preset == release && " $* " =~ \ (cluster|mount)\  ]]; then
     QUORATE_LAST_RELEASE=$(release_binary "$LAST_RELEASE")
     export QUORATE_LAST_RELEASE
   fi

@@ -237,12 +237,12 @@ install_applications() {
 # What a test group needs besides the packages of all.
 install_for_group() {
   case $1 in
-    contract) install_postgres ;;
+    bench | contract) install_postgres ;;
     chaos) install_patroni ;;
     cluster) install_packages "${CHAOS_PACKAGES[@]}" ;;
     mount)
       install_postgres
-      install_packages "${CHAOS_PACKAGES[@]}" python3-psycopg2 rsync
+      install_packages "${CHAOS_PACKAGES[@]}" rsync
       install_sqlite_builds
       ;;
     volume)

@@ -70,7 +70,7 @@ bool may_pass(const Error& error) {
 }
 
 bool is_route_of_cluster(std::string_view path) {
-  constexpr std::array kRoots{"/v1/cluster", "/v1/databases", "/v1/mounts",
+  constexpr std::array kRoots{"/v1/cluster", "/v1/databases", "/v1/mounts", "/v1/settings",
                               "/v1/tokens",  "/v1/users",     "/v1/volumes"};
   return std::ranges::any_of(kRoots, [path](const char* root) { return path.starts_with(root); });
 }

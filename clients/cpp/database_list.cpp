@@ -35,7 +35,8 @@ Result<ListedDatabase> described_database(const Result<JsonTree>& response) {
                         .bytes = number("bytes").value_or(0),
                         .max_bytes = number("max_bytes"),
                         .created_at = text("created_at"),
-                        .is_volume = response->value("is_volume", JsonTree()) == true};
+                        .is_volume = response->value("is_volume", JsonTree()) == true,
+                        .disk_bytes = number("disk_bytes")};
 }
 
 Result<std::vector<ListedDatabase>> list_databases(ApiClient& server) {

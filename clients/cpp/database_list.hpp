@@ -19,6 +19,8 @@ struct ListedDatabase {
   // RFC 3339. Empty for `main`.
   std::string created_at = {};
   bool is_volume = false;
+  // Only if the request has asked for it.
+  std::optional<std::uint64_t> disk_bytes = {};
 };
 
 // Returns the path at which a database is created, described and deleted.

@@ -22,18 +22,18 @@ constexpr Millis kQuietOutage{2'500};
 // The lease is not used for this part of its length: clocks drift, and ending a command takes time.
 constexpr int kMarginShare = 16;
 
-std::string host_name() {
-  std::array<char, 256> name{};
-  ::gethostname(name.data(), name.size() - 1);
-  return name.data();
-}
-
 bool is_of_leader(const std::string& response) {
   const JsonTree json = JsonTree::parse(response, nullptr, false);
   return json.is_object() && json.value("is_leader", JsonTree()) == true;
 }
 
 }  // namespace
+
+std::string host_name() {
+  std::array<char, 256> name{};
+  ::gethostname(name.data(), name.size() - 1);
+  return name.data();
+}
 
 MountLease::MountLease(ClusterClient& link, Millis length)
     : link_(link),

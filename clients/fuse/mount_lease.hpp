@@ -17,6 +17,9 @@
 
 namespace quorate::mount {
 
+// Returns the name under which this machine reports.
+std::string host_name();
+
 inline constexpr Millis kDefaultLease{4'000};
 inline constexpr std::uint32_t kShortestLeaseMs = 2'000;
 

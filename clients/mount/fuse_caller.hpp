@@ -3,6 +3,10 @@
 // Threads: the one that serves the request.
 #pragma once
 
+#include <functional>
+#include <optional>
+#include <string>
+
 #include "clients/mount/fuse_request.hpp"
 #include "clients/mount/lock_caller.hpp"
 
@@ -13,8 +17,12 @@ class FuseCaller : public LockCaller {
   FuseCaller(fuse_req_t request, fuse_ino_t inode, const OpenFile& file)
       : request_(request), inode_(inode), is_helper_(file.is_helpers) {}
 
-  // Sets the operation that read_mapped() requires.
+  // Sets the operation that with_mapped() and read_mapped() require.
   static void add_operation(fuse_lowlevel_ops& operations);
+
+  // Asks the kernel for the first bytes of the file, and returns at once. `serve` then runs on any
+  // thread, with a caller whose read_mapped() has them. Nobody else may change them meanwhile.
+  void with_mapped(std::size_t size, std::move_only_function<void(FuseCaller&)> serve) const;
 
   bool is_helper() const override { return is_helper_; }
   std::uint64_t thread() const override;
@@ -29,6 +37,7 @@ class FuseCaller : public LockCaller {
   fuse_ino_t inode_;
   bool is_helper_;
   bool is_unanswered_ = false;
+  std::optional<std::string> mapped_;
 };
 
 }  // namespace quorate::mount

@@ -43,11 +43,18 @@ void write_file(fuse_req_t request, fuse_ino_t, const char* bytes, std::size_t s
 void set_lock(fuse_req_t request, fuse_ino_t inode, fuse_file_info* info, struct flock* wanted,
               int) {
   const auto& file = behind_handle<OpenFile>(info);
+  const ByteLock lock = byte_lock_of(*info, *wanted);
+  // The file stays open until the request is answered.
+  const auto serve = [&file, lock](FuseCaller& caller) {
+    const Result<bool> is_set = file.database->set_lock(file.part, lock, caller);
+    if (!is_set) return caller.reply(EIO);
+    caller.reply(*is_set ? 0 : EAGAIN);
+  };
   FuseCaller caller(request, inode, file);
-  const Result<bool> is_set =
-      file.database->set_lock(file.part, byte_lock_of(*info, *wanted), caller);
-  if (!is_set) return caller.reply(EIO);
-  caller.reply(*is_set ? 0 : EAGAIN);
+  // The WAL index arrives as another request, so waiting for it would require a second thread.
+  if (SqliteLocks::is_write_unlock(file.part, lock))
+    return caller.with_mapped(kWalIndexHeaderBytes, serve);
+  serve(caller);
 }
 
 void get_lock(fuse_req_t request, fuse_ino_t, fuse_file_info* info, struct flock* asked) {

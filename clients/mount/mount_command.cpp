@@ -38,10 +38,9 @@ int run_mount_command(MountFlags& flags) {
                               .command = flags.command};
   if (flags.is_exclusive) options.mode = mount::MountMode::exclusive;
   if (flags.is_read_only) options.mode = mount::MountMode::read_only;
-  if (options.databases.contains(std::string(kMainName))) {
-    return report_failure(
-        "The database main cannot be mounted, because it has a table of the cluster. Fork it: "
-        "quorate db create NAME --from main");
+  for (const std::string& name : options.databases) {
+    if (auto mountable = check_name_is_mountable(name); !mountable)
+      return report_failure(mountable.error().message);
   }
   if (!paths_in_urls(flags.server.options.url).empty())
     return report_failure("A mount needs URLs without /db/. Choose databases with --database.");

@@ -8,8 +8,7 @@
 namespace quorate::mount {
 
 bool MountDirectory::shows(const std::string& name) const {
-  return name != kMainName && check_database_name(name) &&
-         (names_.empty() || names_.contains(name));
+  return is_catalog_name(name) && (names_.empty() || names_.contains(name));
 }
 
 MountDirectory::Entry MountDirectory::known(const std::string& name) const {

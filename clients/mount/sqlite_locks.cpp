@@ -22,6 +22,10 @@ bool SqliteLocks::is_write_lock(Part part, const ByteLock& wanted) {
   return part == Part::shm && wanted.type == LockType::write && wanted.covers(kWriteByte);
 }
 
+bool SqliteLocks::is_write_unlock(Part part, const ByteLock& wanted) {
+  return part == Part::shm && wanted.type == LockType::none && wanted.covers(kWriteByte);
+}
+
 bool SqliteLocks::is_checkpoint_lock(Part part, const ByteLock& wanted) {
   return part == Part::shm && wanted.type == LockType::write && wanted.covers(kCheckpointByte);
 }

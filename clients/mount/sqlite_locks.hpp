@@ -21,6 +21,7 @@ enum class Part : std::uint8_t { database, wal, shm };
 class SqliteLocks {
  public:
   static bool is_write_lock(Part part, const ByteLock& wanted);
+  static bool is_write_unlock(Part part, const ByteLock& wanted);
   static bool is_checkpoint_lock(Part part, const ByteLock& wanted);
   static bool is_recovery_lock(Part part, const ByteLock& wanted);
   // Whether it begins a read transaction.

@@ -6,9 +6,9 @@
 #include <string_view>
 #include <vector>
 
-#include "clients/fuse/wal_format.hpp"
 #include "core/util/error.hpp"
 #include "engines/sqlite/pages/page_layout.hpp"
+#include "engines/sqlite/pages/wal_format.hpp"
 #include "engines/sqlite/pages/wal_layout.hpp"
 
 namespace quorate::mount {

@@ -4,19 +4,20 @@
 
 namespace quorate {
 
-Result<CompatRelease> compat_release() {
+Result<std::optional<Compatibility>> compat_release() {
   const char* const variable = std::getenv("QUORATE_COMPAT");
   const std::string_view release = variable == nullptr ? "" : variable;
-  if (release.empty()) return CompatRelease::none;
-  if (release == "0.2") return CompatRelease::v0_2;
-  if (release == "0.3") return CompatRelease::v0_3;
-  return fail(ErrorCode::malformed_request,
-              "QUORATE_COMPAT must be 0.2, 0.3 or empty, not \"" + std::string(release) + "\".");
+  const std::optional<Compatibility> named = parse_compatibility(release);
+  if (release.empty() || named >= Compatibility::v0_2) return named;
+  return fail(
+      ErrorCode::malformed_request,
+      "QUORATE_COMPAT must be 0.2, 0.3, 0.4, 0.5 or empty, not \"" + std::string(release) + "\".");
 }
 
-CsvOptions default_csv_options(CompatRelease release) {
-  if (release == CompatRelease::none) return {};
-  if (release == CompatRelease::v0_3) {
+CsvOptions default_csv_options(Compatibility release) {
+  if (release > Compatibility::v0_4) return {};
+  if (release == Compatibility::v0_4) return {.presumes_data = true};
+  if (release == Compatibility::v0_3) {
     return {.skips_repeated_headers = true,
             .skips_empty_rows = true,
             .presumes_padding = true,

@@ -1,19 +1,18 @@
 // Gives programs that were written for an earlier release the CSV that they expect.
 #pragma once
 
-#include <cstdint>
+#include <optional>
 
 #include "common/csv/csv_options.hpp"
+#include "core/cluster/compatibility.hpp"
 
 namespace quorate {
 
-enum class CompatRelease : std::uint8_t { none, v0_2, v0_3 };
-
-// Returns the release that the environment variable QUORATE_COMPAT names. Error:
+// Returns the release that the environment variable QUORATE_COMPAT names, if any. Error:
 // malformed_request.
-Result<CompatRelease> compat_release();
+Result<std::optional<Compatibility>> compat_release();
 
 // Returns the defaults with which an import reads a file as that release did.
-CsvOptions default_csv_options(CompatRelease release);
+CsvOptions default_csv_options(Compatibility release);
 
 }  // namespace quorate

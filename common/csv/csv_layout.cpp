@@ -106,7 +106,9 @@ bool are_spaces_padding(HeaderPlace place, const CsvOptions& options, const CsvT
   const auto records = place.sample->records | std::views::drop(place.index);
   if (first.used < 2 || std::ranges::count(first.is_quoted, true) != 0 || !first.is_spaced())
     return false;
-  if (options.header_line == 0) return std::ranges::all_of(records, &SampleRecord::is_spaced);
+  const bool are_all_spaced = std::ranges::all_of(records, &SampleRecord::is_spaced);
+  if (options.header_line == 0) return are_all_spaced;
+  if (options.presumes_data && !are_all_spaced) return false;
   // Names do not begin with spaces, unless the table shows that they do.
   return std::ranges::count(target.names, first.cells[first.used - 1]) == 0;
 }

@@ -13,19 +13,43 @@ void fields(auto& visit, Like<DatabaseRecord> auto& m) {
   visit(m.info, m.created, m.last);
 }
 
+void fields(auto& visit, Like<Accounts> auto& m) {
+  if constexpr (std::is_const_v<std::remove_reference_t<decltype(m)>>) {
+    visit(encode(m));
+  } else {
+    std::string bytes;
+    visit(bytes);
+    auto accounts = decode_accounts(bytes);
+    if (!accounts) return visit.refuse();
+    m = std::move(*accounts);
+  }
+}
+
+void fields(auto& visit, Like<ClusterRecord> auto& m) {
+  visit(m.accounts, m.settings, m.main_index, m.mode, m.membership, m.accounts_in_main);
+}
+
+struct CatalogEnd {
+  std::optional<ClusterRecord> cluster = {};
+};
+
+void fields(auto& visit, Like<CatalogEnd> auto& m) {
+  if (visit.version() >= kVersionOfVolumes) visit(m.cluster);
+}
+
 }  // namespace wire
 
 namespace {
 
 constexpr std::uint8_t kCatalogVersion = 1;
-// Written only where there is a volume, because release 0.4 refuses it.
-constexpr std::uint8_t kCatalogVersionOfVolumes = 2;
+// Written only with Membership::has_state, because release 0.4 refuses it.
+constexpr std::uint8_t kCatalogVersionOfState = 2;
 
 template <typename... T>
-std::string encode_versioned(bool has_volumes, const T&... values) {
+std::string encode_versioned(bool is_upgraded, const T&... values) {
   Encoder out;
-  wire::Writer writer(out, has_volumes ? wire::kVersionOfVolumes : 0);
-  writer(has_volumes ? kCatalogVersionOfVolumes : kCatalogVersion, values...);
+  wire::Writer writer(out, is_upgraded ? wire::kVersionOfVolumes : 0);
+  writer(is_upgraded ? kCatalogVersionOfState : kCatalogVersion, values...);
   return out.take();
 }
 
@@ -33,11 +57,11 @@ template <typename... T>
 Result<void> decode_versioned(std::string_view bytes, T&... values) {
   Decoder in(bytes);
   const auto version = in.get<std::uint8_t>();
-  if (version > kCatalogVersionOfVolumes) {
+  if (version > kCatalogVersionOfState) {
     return fail(ErrorCode::corrupt,
                 "The catalog of databases is of a later release of Quorate. Upgrade this node.");
   }
-  wire::Reader reader(in, version == kCatalogVersionOfVolumes ? wire::kVersionOfVolumes : 0);
+  wire::Reader reader(in, version == kCatalogVersionOfState ? wire::kVersionOfVolumes : 0);
   reader(values...);
   if (version >= kCatalogVersion && !in.failed() && in.at_end()) return {};
   return fail(ErrorCode::corrupt, "The catalog of databases is damaged.");
@@ -81,7 +105,7 @@ DatabasePage Catalog::page(const DatabaseFilter& filter) const {
 
 Result<void> Catalog::apply(const Entry& entry) {
   position_ = entry.position();
-  if (entry.database == kMainDatabase) return {};
+  if (knows_cluster_ && cluster_.is_changed_by(entry)) return cluster_.follow(entry);
   if (entry.kind != EntryKind::catalog) {
     const auto record = records_.find(entry.database);
     if (record != records_.end() && !is_unfinished_part(entry)) record->second.last = position_;
@@ -89,6 +113,11 @@ Result<void> Catalog::apply(const Entry& entry) {
   }
   auto change = decode_catalog_change(*entry.payload);
   if (!change) return fail(change);
+  if (entry.database == kClusterEntry) {
+    if (knows_cluster_) return cluster_.change(*change, entry.index);
+    early_changes_.emplace_back(entry.index, std::move(*change));
+    return {};
+  }
   change->id = entry.database;
   if (change->kind == CatalogChange::Kind::create) return create(*change);
   if (change->kind == CatalogChange::Kind::update) return update(*change);
@@ -96,6 +125,32 @@ Result<void> Catalog::apply(const Entry& entry) {
   const bool has_name = record != nullptr && !record->info.name.empty();
   if (change->kind == CatalogChange::Kind::drop || !has_name) drop(change->id);
   return {};
+}
+
+void Catalog::set_cluster(ClusterRecord cluster) {
+  knows_cluster_ = true;
+  cluster_ = std::move(cluster);
+  for (const auto& [index, change] : std::exchange(early_changes_, {})) {
+    // Only an upgraded cluster has such entries.
+    cluster_.membership.has_databases = cluster_.membership.has_state = true;
+    // The record includes it already, or every node has refused it.
+    [[maybe_unused]] const Result<void> changed = cluster_.change(change, index);
+  }
+}
+
+void Catalog::begin_cluster(const Membership& membership) {
+  cluster_.set_membership(membership);
+}
+
+void Catalog::drop_databases() {
+  records_.clear();
+  names_.clear();
+  volumes_.clear();
+}
+
+bool Catalog::operator==(const Catalog& other) const {
+  return position_ == other.position_ && records_ == other.records_ &&
+         drop_order_ == other.drop_order_;
 }
 
 Result<void> Catalog::create(const CatalogChange& change) {
@@ -159,7 +214,7 @@ void Catalog::drop(DatabaseId id) {
 Result<void> Catalog::check_free(const std::string& name) const {
   if (name.empty()) return {};
   if (auto valid = check_database_name(name); !valid) return valid;
-  if (name != kMainName && !names_.contains(name)) return {};
+  if (is_catalog_name(name) && !names_.contains(name)) return {};
   return fail(ErrorCode::precondition_failed, ErrorReason::database_exists,
               "The database " + name + " exists already.");
 }
@@ -174,23 +229,27 @@ void Catalog::add(DatabaseRecord record) {
 std::string Catalog::encode() const {
   const bool has_volumes =
       std::ranges::any_of(records_, [](const auto& each) { return each.second.info.is_volume; });
-  return encode_versioned(has_volumes, position_, records_,
-                          std::vector(drop_order_.begin(), drop_order_.end()));
+  wire::CatalogEnd end;
+  if (cluster_.membership.has_state) end.cluster = cluster_;
+  return encode_versioned(has_volumes || end.cluster, position_, records_,
+                          std::vector(drop_order_.begin(), drop_order_.end()), end);
 }
 
 Result<Catalog> Catalog::decode(std::string_view bytes) {
   Catalog catalog;
   std::map<DatabaseId, DatabaseRecord> records;
   std::vector<DatabaseId> dropped;
-  if (auto read = decode_versioned(bytes, catalog.position_, records, dropped); !read)
+  wire::CatalogEnd end;
+  if (auto read = decode_versioned(bytes, catalog.position_, records, dropped, end); !read)
     return fail(read);
   for (auto& [id, record] : records) catalog.add(std::move(record));
   for (const DatabaseId id : dropped) catalog.drop(id);
+  if (end.cluster) catalog.set_cluster(std::move(*end.cluster));
   return catalog;
 }
 
 std::string encode(const CatalogChange& change) {
-  return encode_versioned(change.is_volume.has_value(), change);
+  return encode_versioned(change.is_volume.has_value() || change.id == kClusterEntry, change);
 }
 
 Result<CatalogChange> decode_catalog_change(std::string_view bytes) {

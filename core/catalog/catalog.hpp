@@ -1,5 +1,5 @@
-// Lists the databases of a cluster besides `main`, as of one position in the log. It depends on
-// the entries alone, so all nodes have the same catalog at the same position.
+// The state of a cluster as of one position in the log: its databases besides `main`, and the
+// ClusterRecord. It depends on the entries alone, so all nodes have the same.
 //
 // A plain value; not thread-safe.
 #pragma once
@@ -9,7 +9,10 @@
 #include <string>
 #include <string_view>
 #include <unordered_set>
+#include <utility>
+#include <vector>
 
+#include "core/catalog/cluster_record.hpp"
 #include "core/cluster/database_info.hpp"
 #include "core/consensus/types.hpp"
 
@@ -42,6 +45,17 @@ class Catalog {
   // Leaves all sizes at 0.
   DatabasePage page(const DatabaseFilter& filter) const;
 
+  // False for an empty catalog, and for one that was stored before Membership::has_state. See
+  // core/legacy/state_in_main.hpp.
+  bool knows_cluster() const { return knows_cluster_; }
+  const ClusterRecord& cluster() const { return cluster_; }
+  // Replaces the record. Changes that apply() has taken while there was none are applied to it.
+  void set_cluster(ClusterRecord cluster);
+  // For a restore or a recovery: the cluster continues with the members of this membership.
+  void begin_cluster(const Membership& membership);
+  // Forgets all databases, but not as deleted: a node leaves their files alone.
+  void drop_databases();
+
   // Takes the next entry, of any kind and database. A change of the catalog may be refused, and
   // then only moves the position. Errors: precondition_failed (database_exists), not_found
   // (unknown_database), malformed_request, limit_exceeded; corrupt, if it cannot be decoded.
@@ -52,7 +66,8 @@ class Catalog {
   // Error: corrupt.
   static Result<Catalog> decode(std::string_view bytes);
 
-  bool operator==(const Catalog&) const = default;
+  // Ignores cluster(), which may be ahead.
+  bool operator==(const Catalog& other) const;
 
  private:
   Result<void> create(const CatalogChange& change);
@@ -62,6 +77,10 @@ class Catalog {
   void add(DatabaseRecord record);
 
   Position position_;
+  bool knows_cluster_ = false;
+  ClusterRecord cluster_;
+  // The changes that wait for set_cluster(), with their indexes.
+  std::vector<std::pair<Index, CatalogChange>> early_changes_;
   std::map<DatabaseId, DatabaseRecord> records_;
   std::map<std::string, DatabaseId, std::less<>> names_;
   // Those of them that are volumes.
@@ -70,6 +89,12 @@ class Catalog {
   // The same ids, oldest first.
   std::deque<DatabaseId> drop_order_;
 };
+
+// Whether a log that begins after `base`, with this membership, has every entry of the catalog. The
+// first entry of a cluster is never one.
+inline bool has_whole_catalog(Position base, const Membership& membership) {
+  return !membership.has_databases || (membership.has_state && base.index <= 1);
+}
 
 // The payload of EntryKind::catalog.
 std::string encode(const CatalogChange& change);

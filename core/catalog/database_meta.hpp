@@ -11,7 +11,7 @@ namespace quorate {
 
 // Returns its ClusterMeta::cluster_id, which tells its files from those of any other database.
 inline std::string identity_of_database(const std::string& cluster_id, DatabaseId id) {
-  return cluster_id + '/' + database_id_text(id);
+  return cluster_id + database_suffix("/", id);
 }
 
 // Returns the meta with which each node creates the empty database.

@@ -22,7 +22,8 @@ constexpr std::size_t kMaxBytes = 16UL * 1024 * 1024;
 constexpr std::size_t kMaxEntryBytes = 1024UL * 1024;
 constexpr std::uint64_t kRecentChanges = 64;
 
-constexpr std::array<std::string_view, 4> kRoles{"none", "read", "write", "admin"};
+constexpr std::array<std::string_view, 5> kRoles{"none", "read", "write", "admin",
+                                                 "database_admin"};
 constexpr std::array<std::string_view, 3> kAccess{"none", "read", "write"};
 
 template <typename Enum, std::size_t Size>
@@ -126,7 +127,7 @@ void get_account_key(Decoder& in, std::string& key) {
 void get_account_key(Decoder& in, GrantKey& key) {
   key.user = in.get_string();
   key.database = in.get<DatabaseId>();
-  if (!is_user_name(key.user) || key.database == kMainDatabase) in.refuse();
+  if (!is_user_name(key.user) || !uses_grants(key.database)) in.refuse();
 }
 
 void put(Encoder& out, const Grant& grant) {
@@ -180,7 +181,7 @@ std::map<Key, std::optional<Account>> get_all(Decoder& in, Account (*get)(Decode
 
 SharedValue<Rights> rights_by_role(UserRole role, const TableAccess& tables,
                                    const UserLimits& limits) {
-  if (role == UserRole::admin) return std::nullopt;
+  if (role_in_database(role) == UserRole::admin) return std::nullopt;
   constexpr std::array kOthers{Access::none, Access::read, Access::write};
   return Rights{.others = kOthers.at(static_cast<std::size_t>(role)),
                 .tables = tables,
@@ -221,15 +222,16 @@ std::optional<DatabaseRole> Accounts::role_of(const Login& login) const {
   if (!is_valid) return std::nullopt;
   if (token != nullptr && token->database && *token->database != login.database)
     return std::nullopt;
-  const bool is_main = login.database == kMainDatabase;
-  if (user->role == UserRole::admin || (is_main && !user->has_had_grant))
-    return DatabaseRole{.role = user->role, .rights = user->rights()};
+  const bool needs_grant = uses_grants(login.database);
+  if (user->role == UserRole::admin || (!needs_grant && !user->has_had_grant))
+    return DatabaseRole{.role = role_in_database(user->role), .rights = user->rights()};
   const Grant* grant = grants_of(login.user).find(login.database);
-  if (grant == nullptr && !is_main && !login.is_claimed) return std::nullopt;
+  if (grant == nullptr && needs_grant && !login.is_claimed) return std::nullopt;
   const UserRole role = grant == nullptr ? user->role : grant->role;
   const TableAccess& tables = grant == nullptr ? user->tables : grant->tables;
   if (!allows_anything(role, tables)) return std::nullopt;
-  return DatabaseRole{.role = role, .rights = rights_by_role(role, tables, user->limits)};
+  return DatabaseRole{.role = role_in_database(role),
+                      .rights = rights_by_role(role, tables, user->limits)};
 }
 
 Result<SharedValue<Rights>> Accounts::rights_of(const Login& login) const {
@@ -409,14 +411,17 @@ std::string join_accounts(std::uint64_t version, const std::vector<std::string>&
   return bytes;
 }
 
+Result<void> check_is_next(const Accounts& current, const AccountsChange& change) {
+  if (change.version == current.version() + 1) return {};
+  return fail(ErrorCode::precondition_failed,
+              "Somebody else has changed the users or tokens at the same time. Try again.");
+}
+
 Result<std::string> accounts_entry(const Accounts& current, std::string_view change,
                                    bool needs_whole) {
   const auto decoded = decode_accounts_change(change);
   if (!decoded) return fail(decoded);
-  if (decoded->version != current.version() + 1) {
-    return fail(ErrorCode::precondition_failed,
-                "Somebody else has changed the users or tokens at the same time. Try again.");
-  }
+  if (auto fits = check_is_next(current, *decoded); !fits) return fail(fits);
   for (const auto& [name, user] : decoded->users) {
     if (user && encode(*user).size() > kMaxEntryBytes) return too_large("A user", kMaxEntryBytes);
   }

@@ -24,7 +24,13 @@ namespace quorate {
 
 // `read` and `write` apply to all tables of a database that have no exception. An admin may do
 // everything in it. An admin of `main` is an admin of the cluster, and of all its databases.
-enum class UserRole : std::uint8_t { none, read, write, admin };
+// `database_admin` is an admin of `main` alone. It requires Membership::has_state, and is never in
+// a Grant or a DatabaseRole.
+enum class UserRole : std::uint8_t { none, read, write, admin, database_admin };
+
+inline UserRole role_in_database(UserRole role) {
+  return role == UserRole::database_admin ? UserRole::admin : role;
+}
 
 std::string_view to_string(UserRole role);
 std::optional<UserRole> parse_role(std::string_view text);
@@ -56,6 +62,11 @@ struct User {
   // Returns nullopt for an admin, who may do everything.
   SharedValue<Rights> rights() const;
 };
+
+// Whether permissions in this database come from grants and claims, not from the user's own role.
+inline bool uses_grants(DatabaseId id) {
+  return id != kMainDatabase;
+}
 
 struct GrantKey {
   std::string user;
@@ -179,6 +190,9 @@ std::string to_string(const GrantKey& key);
 std::string join_accounts(std::uint64_t version, const std::vector<std::string>& users,
                           const std::vector<std::string>& tokens,
                           const std::vector<std::string>& grants = {});
+
+// Error: precondition_failed, unless the change leads to the next version.
+Result<void> check_is_next(const Accounts& current, const AccountsChange& change);
 
 // Checks an encoded change to the current accounts, and returns the payload of its log entry, which
 // is a whole change if `needs_whole`. Errors: precondition_failed (somebody else has changed the

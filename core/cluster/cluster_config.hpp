@@ -12,10 +12,13 @@
 #include <utility>
 #include <vector>
 
+#include "core/cluster/cluster_settings.hpp"
+#include "core/cluster/compatibility.hpp"
 #include "core/cluster/database_id.hpp"
 #include "core/data/consistency_mode.hpp"
 #include "core/data/parameter_rows.hpp"
 #include "core/runtime/usable_cores.hpp"
+#include "core/util/live.hpp"
 
 namespace quorate {
 
@@ -42,22 +45,22 @@ struct NodeConfig {
 };
 
 // Limits on what a client may request, and on what it can make the server hold. Exceeding one fails
-// with limit_exceeded, result_too_large or overloaded.
+// with limit_exceeded, result_too_large or overloaded. The live ones are the cluster's settings.
 struct CoreLimits {
-  std::size_t statements_per_transaction = 10'000;
+  Live<std::size_t> statements_per_transaction = 10'000;
   // Length of one statement's text.
-  std::size_t sql_bytes = 1024UL * 1024;
-  std::size_t parameters_per_statement = kMaxParametersPerRow;
+  Live<std::size_t> sql_bytes = 1024UL * 1024;
+  Live<std::size_t> parameters_per_statement = kMaxParametersPerRow;
   // Rows of parameters in one transaction.
-  std::size_t parameter_rows = 1'000'000;
-  std::size_t result_rows = 100'000;
-  std::size_t result_bytes = 64UL * 1024 * 1024;
+  Live<std::size_t> parameter_rows = 1'000'000;
+  Live<std::size_t> result_rows = 100'000;
+  Live<std::size_t> result_bytes = 64UL * 1024 * 1024;
   // Result of a transaction with an idempotency key.
-  std::size_t kept_result_bytes = 1024UL * 1024;
+  Live<std::size_t> kept_result_bytes = 1024UL * 1024;
   // Total for running SQL, results, and responses that clients have not read yet.
   std::size_t result_memory_bytes = 1024UL * 1024 * 1024;
   // Minimum time for which the outcome of a transaction with a key is kept.
-  std::chrono::milliseconds key_retention{24 * 3600 * 1000};
+  Live<std::chrono::milliseconds> key_retention = std::chrono::milliseconds(24 * 3600 * 1000);
   // Transactions waiting to be prepared, per node.
   std::size_t queue_transactions = 20'000;
   std::size_t queue_bytes = 256UL * 1024 * 1024;
@@ -86,16 +89,16 @@ struct CoreLimits {
   // Rate at which one node receives a snapshot; 0 means unlimited.
   std::uint64_t snapshot_bytes_per_second = 0;
   // For requests that do not specify one.
-  std::chrono::milliseconds default_timeout{10'000};
-  std::chrono::milliseconds max_timeout{120'000};
+  Live<std::chrono::milliseconds> default_timeout = std::chrono::milliseconds(10'000);
+  Live<std::chrono::milliseconds> max_timeout = std::chrono::milliseconds(120'000);
   // For the statements of one transaction together, one query, or one chunk of a stream.
-  std::chrono::milliseconds statement_time{10'000};
+  Live<std::chrono::milliseconds> statement_time = std::chrono::milliseconds(10'000);
   // How long one transaction may run while others are waiting to write.
-  std::chrono::milliseconds busy_write_time{1'000};
+  Live<std::chrono::milliseconds> busy_write_time = std::chrono::milliseconds(1'000);
   // While others wait to write: how long a transaction over several requests may send nothing, and
   // how long it may hold the writer in all.
-  std::chrono::milliseconds turn_silence{1'000};
-  std::chrono::milliseconds turn_time{3'000};
+  Live<std::chrono::milliseconds> turn_silence = std::chrono::milliseconds(1'000);
+  Live<std::chrono::milliseconds> turn_time = std::chrono::milliseconds(3'000);
   // Whether such a transaction may run on top of undecided ones.
   bool early_lock_release = false;
   // In a database that replicates itself: after so much silence, it is rolled back.
@@ -103,7 +106,8 @@ struct CoreLimits {
   // Results being read in chunks, per node.
   std::size_t streams = 100;
   // Lifetime of one stream. The database has to keep what a stream sees until it ends.
-  std::chrono::milliseconds stream_time{600'000};
+  Live<std::chrono::milliseconds> stream_time = std::chrono::milliseconds(600'000);
+  Live<Compatibility> compatibility = kNewestCompatibility;
 };
 
 struct Timing {
@@ -159,13 +163,13 @@ struct ClusterConfig {
   std::string cluster_id;
   // For a new cluster; an existing one keeps its own.
   ConsistencyMode mode = ConsistencyMode::quorum;
+  // The same. Ignored if a node of an earlier release takes part in the bootstrap.
+  ClusterSettings::Values first_settings = {};
   std::string engine = "sqlite";
   std::vector<NodeConfig> nodes;
   MemberConfig member;
   // dual_write proceeds without a data node that is gone, until that node has caught up.
   bool dual_write_degrade = false;
-  // Content in the format of release 0.2 is not converted, so it can only be read.
-  bool keeps_format = false;
   std::size_t reader_threads = usual_threads();
   CoreLimits limits;
   Timing timing;

@@ -29,6 +29,17 @@ Result<void> check_database_name(std::string_view name) {
   return {};
 }
 
+Result<void> check_name_is_mountable(std::string_view name) {
+  if (name != kMainName) return {};
+  return fail(ErrorCode::not_supported,
+              "The database main cannot be mounted, because it has a table of the cluster. Fork "
+              "it: quorate db create NAME --from main");
+}
+
+std::string database_suffix(std::string_view separator, DatabaseId id) {
+  return id == kMainDatabase ? "" : std::string(separator) + database_id_text(id);
+}
+
 std::string database_id_text(DatabaseId id) {
   return to_text(Instance{id});
 }

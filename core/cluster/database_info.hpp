@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/cluster/cluster_settings.hpp"
 #include "core/cluster/database_id.hpp"
 #include "core/util/error.hpp"
 
@@ -32,6 +33,8 @@ struct DatabaseInfo {
   std::uint64_t bytes = 0;
   // Set before the file gets a volume's mark, so that lists need not open it.
   bool is_volume = false;
+  // All of its files on the leader, with the WAL, kept results and history. Set like `bytes`.
+  std::uint64_t disk_bytes = 0;
 
   bool operator==(const DatabaseInfo&) const = default;
 };
@@ -46,6 +49,9 @@ struct CatalogChange {
     drop,
     // Drops it, unless it has a name by now.
     discard,
+    // These two have the id kClusterEntry. A repeated change of the accounts is refused.
+    accounts,
+    settings,
   };
 
   Kind kind = Kind::create;
@@ -57,6 +63,9 @@ struct CatalogChange {
   std::int64_t clock_ms = 0;
   // The first one upgrades the cluster's format. A leader of release 0.4 ignores it.
   std::optional<bool> is_volume = {};
+  // See encode(AccountsChange).
+  std::string accounts = {};
+  SettingsChange settings = {};
 };
 
 // Selects databases other than `main`, in the order of their names.
@@ -78,6 +87,7 @@ struct DatabasePage {
   bool has_more = false;
   // The size of `main` on the leader.
   std::uint64_t main_bytes = 0;
+  std::uint64_t main_disk_bytes = 0;
 };
 
 // Returns how large the database's file may become; 0 for no limit.
@@ -86,6 +96,15 @@ std::uint64_t max_file_bytes(const DatabaseInfo& info);
 // Accepts 1 to 128 letters, digits, '.', '_' and '-' that can be the name of a database file in any
 // directory, `main` included. Error: malformed_request, which says what is wrong.
 Result<void> check_database_name(std::string_view name);
+// Error: not_supported, for `main`.
+Result<void> check_name_is_mountable(std::string_view name);
+// Returns what sets a database apart in a name or a token: the separator and its id. Those of
+// `main` are as in the releases that had no other database.
+std::string database_suffix(std::string_view separator, DatabaseId id);
+// Whether the catalog can have a database of this name.
+inline bool is_catalog_name(std::string_view name) {
+  return name != kMainName && check_database_name(name);
+}
 
 // Returns 16 hexadecimal digits, and reads them back.
 std::string database_id_text(DatabaseId id);

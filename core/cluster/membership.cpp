@@ -33,6 +33,11 @@ void Membership::remove(const NodeId& id) {
   std::erase_if(members, [&](const Member& member) { return member.id == id; });
 }
 
+void Membership::begin_with_state(ClusterSettings::Values first) {
+  has_databases = has_state = true;
+  settings = {.version = 1, .values = std::move(first)};
+}
+
 bool is_node_id(std::string_view text) {
   const auto allowed = [](char c) {
     return is_letter_or_digit(c) || c == '-' || c == '_' || c == '.';
@@ -47,7 +52,7 @@ std::string to_text(Instance instance) {
 }
 
 constexpr std::string_view kDatabasesLine = "databases\n";
-constexpr std::string_view kVolumesLine = "databases volumes\n";
+constexpr std::string_view kStateLine = "databases state\n";
 
 std::string to_text(const Membership& membership) {
   std::string text;
@@ -58,7 +63,8 @@ std::string to_text(const Membership& membership) {
     if (member.out) text += ",out";
     text += ' ' + (member.peer.empty() ? "-" : member.peer) + '\n';
   }
-  if (membership.has_databases) text += membership.has_volumes ? kVolumesLine : kDatabasesLine;
+  if (membership.has_state) return text.append(kStateLine) + to_text(membership.settings);
+  if (membership.has_databases) text += kDatabasesLine;
   return text;
 }
 
@@ -99,8 +105,12 @@ bool parse_flags(std::string flags, Member& member) {
 Result<Membership> parse_membership(std::string_view text) {
   Membership membership;
   while (!text.empty()) {
-    if (text == kDatabasesLine || text == kVolumesLine) {
-      membership.has_volumes = text == kVolumesLine;
+    const auto settings = text.starts_with(kStateLine)
+                              ? parse_cluster_settings(text.substr(kStateLine.size()))
+                              : std::nullopt;
+    if (text == kDatabasesLine || settings) {
+      membership.has_state = settings.has_value();
+      membership.settings = settings.value_or(ClusterSettings());
       membership.has_databases = true;
       break;
     }

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/cluster/cluster_settings.hpp"
 #include "core/util/error.hpp"
 
 namespace quorate {
@@ -41,8 +42,11 @@ struct Membership {
   // The log may have entries of other databases than `main`, which release 0.3 cannot read. Never
   // taken back. It is kept here because witnesses and new members also get the membership.
   bool has_databases = false;
-  // The same for volumes and release 0.4. Set only together with `has_databases`.
-  bool has_volumes = false;
+  // The same for release 0.4: the catalog holds the cluster's state, and there may be volumes. Set
+  // only together with `has_databases`.
+  bool has_state = false;
+  // With `has_state`: the settings of the bootstrap, or a later spare copy of the catalog's.
+  ClusterSettings settings = {};
   bool operator==(const Membership&) const = default;
 
   const Member* find(const NodeId& id) const;
@@ -52,12 +56,15 @@ struct Membership {
   // Adds the member, or replaces the one with the same id.
   void put(Member member);
   void remove(const NodeId& id);
+  // Gives a new cluster the latest format, and its first settings.
+  void begin_with_state(ClusterSettings::Values first);
 };
 
 // Formats one line per member: `id instance flags peer`. The instance is hexadecimal, the flags are
 // words joined by commas (voter or learner, witness, preferred, out), and - stands for no peer
 // address. This form is used in log entries, in _cluster_meta and on the wire. A last line
-// `databases` stands for Membership::has_databases, and `databases volumes` for both flags.
+// `databases` stands for Membership::has_databases. `databases state` stands for both flags, and
+// is followed by the settings.
 std::string to_text(const Membership& membership);
 // Errors: corrupt.
 Result<Membership> parse_membership(std::string_view text);

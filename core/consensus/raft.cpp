@@ -106,6 +106,7 @@ void Raft::on(const Proposal& event) {
   if (refusal == Refusal::none) {
     append(event.kind, event.payload, event.database);
     if (event.is_awaited || event.kind != EntryKind::batch) awaited_ = log_.last_index();
+    if (!event.is_unhurried) hurried_ = log_.last_index();
     // This entry carries the commit index to those who get it now.
     if (commit_ + 1 == log_.last_index()) notice_deadline_ = 0;
   }

@@ -66,6 +66,10 @@ struct Proposal {
   // The proposer waits for the followers to apply the entry, so they are told at once that it is
   // committed.
   bool is_awaited = false;
+  // Its client does not read it from a follower's copy. The followers then wait spare_interval_us
+  // instead of commit_notice_us, which is long enough for that client's next entry. A follower that
+  // fails also delays its commit by that much.
+  bool is_unhurried = false;
   DatabaseId database = kMainDatabase;
 };
 // The log write of an earlier step is durable.
@@ -336,6 +340,8 @@ class Raft {
   TimeUs notice_deadline_ = 0;
   // The followers are told at once when entries up to this one are committed.
   Index awaited_ = 0;
+  // The last proposal that was not unhurried.
+  Index hurried_ = 0;
   std::uint64_t round_ = 0;
   // This step has already opened a round.
   bool round_opened_ = false;

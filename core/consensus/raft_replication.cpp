@@ -174,16 +174,18 @@ bool Raft::can_wait(const Progress& peer) const {
 // next entries may carry it.
 void Raft::tell_commit(bool at_once) {
   bool all_know = true;
+  TimeUs delay_us = config_.spare_interval_us;
   for (auto& [id, peer] : peers_) {
     const bool is_held_back = peer.next <= log_.last_index() && can_wait(peer);
     if (peer.told_commit >= commit_ && !is_held_back) continue;
     all_know = false;
+    if (peer.told_commit < std::max(hurried_, term_start_)) delay_us = config_.commit_notice_us;
     peer.heartbeat_due |= at_once;
   }
   if (all_know || at_once) {
     notice_deadline_ = 0;
-  } else if (notice_deadline_ == 0) {
-    notice_deadline_ = now_ + config_.commit_notice_us;
+  } else if (notice_deadline_ == 0 || notice_deadline_ > now_ + delay_us) {
+    notice_deadline_ = now_ + delay_us;
   }
 }
 

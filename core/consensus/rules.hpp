@@ -174,12 +174,24 @@ enum class Rule {
   notice_older_catalog,
   // A read waits for the entries of its own database.
   read_after_own_entries,
-  // Other databases wait until `main` has applied a change of the mode, members or accounts.
-  follow_cluster_entries,
   // With a witness and further databases, data nodes keep as much of the log as the witness does.
   keep_log_like_witness,
   // There, a node that repairs `main` installs the snapshot only once its log has come as far.
   repair_within_log,
+  // A checkpoint of the catalog stores the latest accounts and settings.
+  store_cluster_state,
+  // A node that lacks its catalog does not go by the spare copy of the accounts.
+  accounts_need_catalog,
+  // The leader keeps the spare copy of the accounts and settings in `main` up to date.
+  copy_state_to_main,
+  // A key is also looked up in the batches that are applied, but not in the engine yet.
+  look_among_deferred,
+  // A read waits until such batches are in the engine.
+  read_what_is_deferred,
+  // So does a transaction, unless the draft has them.
+  draft_has_deferred,
+  // So does a checkpoint.
+  flush_what_is_deferred,
 };
 
 inline constexpr auto kRules = std::to_array<std::pair<Rule, std::string_view>>({
@@ -267,9 +279,15 @@ inline constexpr auto kRules = std::to_array<std::pair<Rule, std::string_view>>(
     {Rule::catch_up_from_log, "catch_up_from_log"},
     {Rule::notice_older_catalog, "notice_older_catalog"},
     {Rule::read_after_own_entries, "read_after_own_entries"},
-    {Rule::follow_cluster_entries, "follow_cluster_entries"},
     {Rule::keep_log_like_witness, "keep_log_like_witness"},
     {Rule::repair_within_log, "repair_within_log"},
+    {Rule::store_cluster_state, "store_cluster_state"},
+    {Rule::accounts_need_catalog, "accounts_need_catalog"},
+    {Rule::copy_state_to_main, "copy_state_to_main"},
+    {Rule::look_among_deferred, "look_among_deferred"},
+    {Rule::read_what_is_deferred, "read_what_is_deferred"},
+    {Rule::draft_has_deferred, "draft_has_deferred"},
+    {Rule::flush_what_is_deferred, "flush_what_is_deferred"},
 });
 
 }  // namespace quorate

@@ -1,5 +1,5 @@
-// Manages what all databases of a cluster share: its mode, accounts, members and leader. A const
-// Cluster tells only what this process already knows. It offers no way to a database.
+// Manages what all databases of a cluster share: its mode, accounts, settings, members and leader.
+// A const Cluster tells only what this process already knows. It offers no way to a database.
 //
 // Threads. Every member may be called from any thread and returns immediately. Each callback is
 // called exactly once, at the deadline at the latest (plus scheduling). It must not block: pass the
@@ -36,6 +36,12 @@ class Cluster {
   virtual void set_accounts(const Accounts& accounts, WriteOptions options,
                             Callback<std::uint64_t> done) = 0;
 
+  // Changes the settings, after upgrading the cluster's format if necessary
+  // (Membership::has_state). An empty change only does that. Errors: node_unavailable (a node is
+  // away, or runs an earlier release), limit_exceeded.
+  virtual void change_settings(SettingsChange change, WriteOptions options,
+                               Callback<std::uint64_t> done) = 0;
+
   // Compares the data of all data nodes at one index. Reads everything; writes continue.
   virtual void verify(WriteOptions options, Callback<VerifyReport> done) = 0;
 
@@ -55,7 +61,7 @@ class Cluster {
                              Callback<std::uint64_t> done) = 0;
 
   // Returns the users and tokens as the leader knows them. From then on, known_accounts() knows
-  // them, too.
+  // them too, and known_settings() has the leader's settings.
   virtual void latest_accounts(Callback<std::shared_ptr<const Accounts>> done) = 0;
 
   // --- what this process knows; cheap ---
@@ -67,6 +73,8 @@ class Cluster {
   virtual ConsistencyMode known_mode() const = 0;
   // The latest users and tokens that this process has heard of; null if it has heard of none yet.
   virtual std::shared_ptr<const Accounts> known_accounts() const = 0;
+  // The same for the settings. A witness learns of a change within about a second.
+  virtual std::shared_ptr<const ClusterSettings> known_settings() const = 0;
   // The outcomes of the writes that this process was asked for, and the state of its nodes.
   virtual CoreCounts counts() const = 0;
   // Succeeds if a leader is known and a node of this process has caught up with it. Errors, whose

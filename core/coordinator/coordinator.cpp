@@ -7,6 +7,7 @@
 #include "core/coordinator/stored_key.hpp"
 #include "core/data/transaction_limit.hpp"
 #include "core/node/witness_node.hpp"
+#include "core/util/error_reason.hpp"
 
 namespace quorate {
 namespace {
@@ -138,6 +139,26 @@ void MultiDbCoordinator::set_accounts(const Accounts& accounts, WriteOptions opt
        .context = std::move(options.context)});
 }
 
+void MultiDbCoordinator::change_settings(SettingsChange change, WriteOptions options,
+                                         Callback<std::uint64_t> done) {
+  auto answered = [done = std::move(done)](Result<CallResponse> answer) mutable {
+    if (!answer) return done(fail(answer));
+    if (const auto* receipt = std::get_if<WriteReceipt>(&*answer)) return done(receipt->index);
+    done(fail(ErrorCode::node_unavailable,
+              "This changes the cluster's "
+              "format, so every node must run a release that knows it. The leader runs an earlier "
+              "one. Upgrade it first."));
+  };
+  impl_->ask({.body = SettingsCall{std::move(change)},
+              .deadline_us = to_us(options.deadline),
+              .done = std::move(answered),
+              .context = std::move(options.context)});
+}
+
+std::shared_ptr<const ClusterSettings> MultiDbCoordinator::known_settings() const {
+  return impl_->known_settings();
+}
+
 void MultiDbCoordinator::latest_accounts(Callback<std::shared_ptr<const Accounts>> done) {
   impl_->latest_accounts(std::move(done));
 }
@@ -250,18 +271,24 @@ std::uint64_t MultiDbCoordinator::applied_index() const {
   return impl_->applied_index(kMainDatabase);
 }
 
-// The error is not_supported if a node has caught up, and only the upgrade keeps it from being
-// ready.
+// The error is not_supported if a node has caught up, and only the upgrade or `main` keeps it from
+// being ready. The latter has the reason database_not_open.
 Result<void> MultiDbCoordinator::check_ready() const {
   if (impl_->draining) return fail(ErrorCode::shutting_down, "The server is stopping.");
   ErrorCode code = ErrorCode::node_unavailable;
   std::string lacks;
+  ErrorReason reason = ErrorReason::none;
   const std::shared_lock lock(impl_->slots_mutex);
   for (const auto& [id, slot] : impl_->slots) {
     const bool is_witness = slot.node != nullptr && slot.data == nullptr;
     // A witness that runs beside a data node does not count; the data node does.
     if (is_witness && impl_->slots.size() > 1) continue;
     if (!lacks.empty()) lacks += ' ';
+    const bool lacks_main = slot.data != nullptr && slot.data->lacks_only_main();
+    if (lacks_main) {
+      code = ErrorCode::not_supported;
+      reason = ErrorReason::database_not_open;
+    }
     if (slot.node == nullptr) {
       lacks += "Node " + id + " is down (" + slot.state + "). " + slot.detail;
     } else if (slot.node->has_caught_up()) {
@@ -270,6 +297,8 @@ Result<void> MultiDbCoordinator::check_ready() const {
       lacks += "Node " + id + " cannot take writes yet.";
     } else if (slot.node->is_stalled()) {
       lacks += "The database of node " + id + " does not respond. Its disk may hang.";
+    } else if (lacks_main) {
+      lacks += "Node " + id + " has no usable copy of main at the moment.";
     } else if (const NodeId leader = slot.node->leadership().leader; leader.empty()) {
       if (code != ErrorCode::not_supported) code = ErrorCode::no_leader;
       lacks += "Node " + id + " knows no leader.";
@@ -281,7 +310,7 @@ Result<void> MultiDbCoordinator::check_ready() const {
     const std::string detail = slot.data == nullptr ? "" : slot.data->view().detail;
     if (!detail.empty()) lacks += ' ' + detail;
   }
-  return fail(code, std::move(lacks));
+  return fail(code, reason, std::move(lacks));
 }
 
 void MultiDbCoordinator::announce_stop() {
@@ -294,7 +323,8 @@ void MultiDbCoordinator::announce_stop() {
 bool MultiDbCoordinator::drain(Deadline deadline) {
   impl_->draining = true;
   std::unique_lock lock(impl_->drained_mutex);
-  return impl_->drained.wait_until(lock, deadline, [this] { return impl_->outstanding == 0; });
+  return impl_->drained.wait_until(lock, deadline,
+                                   [this] { return impl_->outstanding.total() == 0; });
 }
 
 void MultiDbCoordinator::attach(DbNode& node) {
@@ -312,9 +342,10 @@ void MultiDbCoordinator::detach(const std::string& id, std::string state, std::s
     const std::unique_lock lock(impl_->slots_mutex);
     // A node whose state is being repaired knows no users, which must not open the doors.
     const std::uint64_t known = impl_->former_accounts ? impl_->former_accounts->version() : 0;
-    if (const DbNode* data = impl_->slots[id].data;
-        data != nullptr && data->accounts_version() >= known)
-      impl_->former_accounts = data->accounts();
+    if (const DbNode* data = impl_->slots[id].data) {
+      auto own = data->accounts();
+      if ((own ? own->version() : 0) >= known) impl_->former_accounts = std::move(own);
+    }
     impl_->slots[id] = {
         .node = nullptr, .data = nullptr, .state = std::move(state), .detail = std::move(detail)};
   }

@@ -55,14 +55,12 @@ class MultiDbCoordinator final : public Database, public Cluster, public Databas
   void open_stream(Query query, ReadOptions options,
                    Callback<std::unique_ptr<QueryStream>> done) override;
   void backup(std::filesystem::path target, CopyKind kind, Callback<Position> done) override;
-  // See SnapshotStreamer::start().
-  void stream_snapshot(const std::shared_ptr<SnapshotPipe>& pipe, bool yields) {
-    stream_snapshot(kMainDatabase, pipe, yields);
-  }
   void restore(RestoreRecord record, WriteOptions options, Callback<std::uint64_t> done) override;
   void set_mode(ConsistencyMode mode, WriteOptions options, Callback<std::uint64_t> done) override;
   void set_accounts(const Accounts& accounts, WriteOptions options,
                     Callback<std::uint64_t> done) override;
+  void change_settings(SettingsChange change, WriteOptions options,
+                       Callback<std::uint64_t> done) override;
   void latest_accounts(Callback<std::shared_ptr<const Accounts>> done) override;
   void verify(WriteOptions options, Callback<VerifyReport> done) override;
   void status(WriteOptions options, Callback<ClusterStatus> done) override;
@@ -88,6 +86,7 @@ class MultiDbCoordinator final : public Database, public Cluster, public Databas
   std::string known_cluster_id() const override;
   ConsistencyMode known_mode() const override;
   std::shared_ptr<const Accounts> known_accounts() const override;
+  std::shared_ptr<const ClusterSettings> known_settings() const override;
   CoreCounts counts() const override;
   std::uint64_t applied_index() const override;
   Result<void> check_ready() const override;
@@ -114,7 +113,7 @@ class MultiDbCoordinator final : public Database, public Cluster, public Databas
 
  private:
   struct Routing;
-  class OtherDatabase;
+  class RoutedDatabase;
   std::shared_ptr<Routing> impl_;
 };
 

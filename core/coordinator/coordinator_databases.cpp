@@ -7,9 +7,9 @@
 namespace quorate {
 
 // Passes each request on to the coordinator, with the id of its database.
-class MultiDbCoordinator::OtherDatabase final : public Database {
+class MultiDbCoordinator::RoutedDatabase final : public Database {
  public:
-  OtherDatabase(MultiDbCoordinator& coordinator, const DatabaseInfo& info)
+  RoutedDatabase(MultiDbCoordinator& coordinator, const DatabaseInfo& info)
       : coordinator_(coordinator), id_(info.id), created_(info.created_index) {}
 
   void write(Transaction transaction, WriteOptions options, Callback<WriteReceipt> done) override {
@@ -59,8 +59,7 @@ class MultiDbCoordinator::OtherDatabase final : public Database {
 };
 
 std::shared_ptr<Database> MultiDbCoordinator::database(const DatabaseInfo& info) {
-  if (info.id == kMainDatabase) return {std::shared_ptr<void>(), this};
-  return std::make_shared<OtherDatabase>(*this, info);
+  return std::make_shared<RoutedDatabase>(*this, info);
 }
 
 void MultiDbCoordinator::change_catalog(CatalogChange change, WriteOptions options,

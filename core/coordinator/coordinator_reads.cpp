@@ -185,14 +185,18 @@ ConsistencyMode MultiDbCoordinator::Routing::known_mode() const {
   return mode;
 }
 
-// Returns null if this process has never had a data node.
+// Returns null if this process has never had a data node, or if that lacks its catalog.
 std::shared_ptr<const Accounts> MultiDbCoordinator::Routing::own_accounts() const {
   std::shared_ptr<const Accounts> latest;
+  bool lacks_catalog = false;
   const std::shared_lock lock(slots_mutex);
   for (const auto& [id, slot] : slots) {
-    if (slot.data != nullptr && (!latest || slot.data->accounts_version() > latest->version()))
-      latest = slot.data->accounts();
+    if (slot.data == nullptr) continue;
+    std::shared_ptr<const Accounts> own = slot.data->accounts();
+    lacks_catalog |= own == nullptr;
+    if (own && (!latest || own->version() > latest->version())) latest = std::move(own);
   }
+  if (lacks_catalog && (!latest || latest->version() == 0)) return nullptr;
   // At the same version, a node that has been repaired knows better.
   const bool is_behind =
       !latest || (former_accounts && former_accounts->version() > latest->version());
@@ -205,6 +209,24 @@ std::shared_ptr<const Accounts> MultiDbCoordinator::Routing::known_accounts() {
   if (told_version <= latest->version()) return latest;
   const std::lock_guard lock(told_mutex);
   return told_accounts;
+}
+
+std::shared_ptr<const ClusterSettings> MultiDbCoordinator::Routing::known_settings() {
+  std::vector<std::shared_ptr<const ClusterSettings>> own;
+  {
+    const std::shared_lock lock(slots_mutex);
+    for (const auto& [id, slot] : slots) {
+      if (slot.node != nullptr) own.push_back(slot.node->settings());
+    }
+  }
+  // The leader's response brings the settings too.
+  if (!own.empty() && !own_accounts()) accounts_of_leader();
+  const std::lock_guard lock(told_mutex);
+  for (auto& each : own) {
+    if (each && (!newest_settings || each->version > newest_settings->version))
+      newest_settings = std::move(each);
+  }
+  return newest_settings;
 }
 
 // Without a data node, as on a witness, this process does not know the users. It asks the leader
@@ -268,6 +290,9 @@ Result<std::shared_ptr<const Accounts>> MultiDbCoordinator::Routing::note_accoun
   // Without a leader, what it said last still counts.
   told_us = asked_at_us;
   if (!accounts) return fail(accounts);
+  const ClusterSettings& settings = std::get<KnownAccounts>(*answer).settings;
+  if (!newest_settings || settings.version > newest_settings->version)
+    newest_settings = std::make_shared<const ClusterSettings>(settings);
   if (!told_accounts || accounts->version() > told_accounts->version()) {
     told_accounts = std::make_shared<const Accounts>(std::move(*accounts));
     told_version = told_accounts->version();

@@ -1,11 +1,11 @@
 #include "core/coordinator/coordinator_routing.hpp"
-#include "core/util/error_reason.hpp"
 
 #include <algorithm>
 #include <limits>
 #include <utility>
 
 #include "core/data/series.hpp"
+#include "core/util/error_reason.hpp"
 
 namespace quorate {
 namespace {
@@ -56,7 +56,8 @@ void doubt(Submission& submission) {
 bool may_change(const CallBody& body) {
   return std::holds_alternative<ModeCall>(body) || std::holds_alternative<TransferCall>(body) ||
          std::holds_alternative<MemberCall>(body) || std::holds_alternative<RestoreCall>(body) ||
-         std::holds_alternative<AccountsCall>(body) || std::holds_alternative<CatalogCall>(body);
+         std::holds_alternative<AccountsCall>(body) || std::holds_alternative<CatalogCall>(body) ||
+         std::holds_alternative<SettingsCall>(body);
 }
 
 bool must_read_again(const Error& error) {
@@ -129,22 +130,26 @@ void MultiDbCoordinator::Routing::look_for_leader() {
 
 void MultiDbCoordinator::Routing::submit(Submission&& submission) {
   const std::size_t bytes = submission.bytes;
-  const std::size_t others = outstanding_bytes.fetch_add(bytes);
-  const bool has_room = outstanding.fetch_add(1) < options.limits.queue_transactions &&
-                        (others == 0 || others + bytes <= options.limits.queue_bytes);
+  const DatabaseId database = submission.database;
+  const std::size_t all_bytes = outstanding_bytes.add(database, bytes);
+  const CoreLimits& limits = options.limits;
+  const bool has_room = (outstanding.add(database, 1) <= limits.queue_transactions ||
+                         outstanding.may_exceed(database, limits.queue_transactions)) &&
+                        (all_bytes == bytes || all_bytes <= limits.queue_bytes ||
+                         outstanding_bytes.may_exceed(database, limits.queue_bytes));
   // A transaction with a key may have been sent before.
   const bool has_key =
       submission.transaction.key.has_value() && options.broken != Rule::doubt_what_has_a_key;
   const bool is_accepted = has_room && !draining;
   const std::uint64_t sequence = is_accepted ? submission.place.sequence : 0;
-  submission.done = [self = shared_from_this(), bytes, has_key, sequence,
+  submission.done = [self = shared_from_this(), database, bytes, has_key, sequence,
                      count = transactions_in(submission.transaction),
                      done = std::move(submission.done)](Result<WriteReceipt> r) mutable {
     if (r || count == 1 || holds_for_each(r.error()))
       (r ? self->decided : self->refused[static_cast<std::size_t>(r.error().code)]) += count;
     if (sequence != 0 && self->sequences.finish(sequence)) self->start_over(sequence);
     done(has_key ? doubted(std::move(r)) : std::move(r));
-    self->finish_one(bytes);
+    self->finish_one(database, bytes);
   };
   if (!is_accepted) {
     return submission.done(
@@ -181,9 +186,9 @@ void MultiDbCoordinator::Routing::start_over(std::uint64_t sequence) {
   });
 }
 
-void MultiDbCoordinator::Routing::finish_one(std::size_t bytes) {
-  outstanding_bytes -= bytes;
-  if (outstanding.fetch_sub(1) != 1 || !draining) return;
+void MultiDbCoordinator::Routing::finish_one(DatabaseId database, std::size_t bytes) {
+  outstanding_bytes.remove(database, bytes);
+  if (outstanding.remove(database, 1) != 0 || !draining) return;
   const std::lock_guard lock(drained_mutex);
   drained.notify_all();
 }

@@ -14,6 +14,7 @@
 #include "core/node/db_node.hpp"
 #include "core/runtime/executor.hpp"
 #include "core/util/guaranteed_callback.hpp"
+#include "core/util/tenant_usage.hpp"
 
 namespace quorate {
 
@@ -144,6 +145,7 @@ struct MultiDbCoordinator::Routing : NodeObserver, std::enable_shared_from_this<
   std::shared_ptr<const Accounts> own_accounts() const;
   std::shared_ptr<const Accounts> known_accounts();
   std::shared_ptr<const Accounts> accounts_of_leader();
+  std::shared_ptr<const ClusterSettings> known_settings();
   void latest_accounts(AccountsCallback done);
   void ask_for_accounts();
   Result<std::shared_ptr<const Accounts>> note_accounts(const Result<CallResponse>& answer,
@@ -164,7 +166,7 @@ struct MultiDbCoordinator::Routing : NodeObserver, std::enable_shared_from_this<
   void try_again(Sent sent, bool is_leader_lost);
   // Retries all requests for which `is_lost` returns true, because their answers may never arrive.
   void try_again_if(const std::function<bool(const Sent&)>& is_lost, bool is_leader_lost = false);
-  void finish_one(std::size_t bytes);
+  void finish_one(DatabaseId database, std::size_t bytes);
 
   Options options;
   // Held shared while a node is called, so that detach() waits for the call.
@@ -178,6 +180,8 @@ struct MultiDbCoordinator::Routing : NodeObserver, std::enable_shared_from_this<
   // Guarded by told_mutex. What the leader has answered to the question that was sent at told_us.
   std::shared_ptr<const Accounts> told_accounts;
   std::int64_t told_us = 0;
+  // Guarded by told_mutex. The newest that the leader or a node of this process has had.
+  std::shared_ptr<const ClusterSettings> newest_settings;
   // Of told_accounts.
   std::atomic<std::uint64_t> told_version = 0;
   // Guarded by told_mutex. When the leader was last asked.
@@ -212,9 +216,9 @@ struct MultiDbCoordinator::Routing : NodeObserver, std::enable_shared_from_this<
 
   std::atomic<bool> draining = false;
   // Writes that are accepted and not answered yet.
-  std::atomic<std::size_t> outstanding = 0;
+  TenantUsage outstanding;
   // Their total size.
-  std::atomic<std::size_t> outstanding_bytes = 0;
+  TenantUsage outstanding_bytes;
   // Other requests to the leader that are not answered yet.
   std::atomic<std::size_t> outstanding_asks = 0;
   std::mutex drained_mutex;
@@ -241,7 +245,7 @@ bool MultiDbCoordinator::Routing::with_own_node(const std::string& wanted, Datab
                                                 Use use) {
   bool is_used = false;
   const auto use_if_it_serves = [&](DbNode& leader) {
-    is_used = database == kMainDatabase || leader.serves(database);
+    is_used = leader.serves(database);
     if (is_used) use(leader);
   };
   if (wanted.empty() && with_own_leader(use_if_it_serves) && is_used) return true;

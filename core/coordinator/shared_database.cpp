@@ -140,6 +140,9 @@ void SharedDatabase::set_mode(ConsistencyMode, WriteOptions, Callback<std::uint6
 void SharedDatabase::set_accounts(const Accounts&, WriteOptions, Callback<std::uint64_t> done) {
   impl_->refuse("keep users for it", std::move(done));
 }
+void SharedDatabase::change_settings(SettingsChange, WriteOptions, Callback<std::uint64_t> done) {
+  impl_->refuse("keep settings for it", std::move(done));
+}
 void SharedDatabase::verify(WriteOptions, Callback<VerifyReport> done) {
   impl_->refuse("compare its copies", std::move(done));
 }

@@ -60,12 +60,15 @@ class SharedDatabase final : public Database, public Cluster {
   void change_member(MemberCall change, WriteOptions options,
                      Callback<std::uint64_t> done) override;
 
+  void change_settings(SettingsChange change, WriteOptions options,
+                       Callback<std::uint64_t> done) override;
   void latest_accounts(Callback<std::shared_ptr<const Accounts>> done) override;
   void status(WriteOptions options, Callback<ClusterStatus> done) override;
   ClusterStatus known_status() const override;
   std::string known_cluster_id() const override { return {}; }
   ConsistencyMode known_mode() const override;
   std::shared_ptr<const Accounts> known_accounts() const override;
+  std::shared_ptr<const ClusterSettings> known_settings() const override { return nullptr; }
   CoreCounts counts() const override;
   std::uint64_t applied_index() const override;
   Result<void> check_ready() const override;

@@ -77,7 +77,7 @@ void SharedDatabase::Impl::read_next() {
     }
     for (const auto& read : taken) {
       if (!std::exchange(read->has_begun, true))
-        read->query.deadline = std::min(read->deadline, now + options.limits.statement_time);
+        read->query.deadline = std::min(read->deadline, now + *options.limits.statement_time);
     }
     needs_others = waiting_reads.size() > read_tasks * kReadsAtOnce;
     read_tasks += needs_others ? 1 : 0;
@@ -155,7 +155,7 @@ void SharedDatabase::Impl::read_next_long() {
     long_reads.pop_front();
     lock.unlock();
     next->query.deadline =
-        std::min(next->deadline, std::chrono::steady_clock::now() + options.limits.statement_time);
+        std::min(next->deadline, std::chrono::steady_clock::now() + *options.limits.statement_time);
     read_alone(next);
     lock.lock();
   }

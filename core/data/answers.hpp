@@ -113,6 +113,12 @@ struct BackupReport {
   std::string check_failure = {};
   // The directory in the backup that it adds to; empty if that is not decided yet.
   std::string timeline = {};
+  // All databases but the unrestorable ones restore up to this entry; 0 if none is known to.
+  // `index` and `complete_ms` hold for all of them.
+  std::uint64_t log_index = 0;
+  // The names of some of those, and the number of all.
+  std::vector<std::string> unrestorable = {};
+  std::uint64_t unrestorable_count = 0;
 };
 
 struct ClusterStatus {
@@ -130,6 +136,8 @@ struct ClusterStatus {
   // Why the leader refuses writes whichever nodes run: disk_full, not_supported (they wait for an
   // upgrade), or node_unavailable (a database that replicates itself lacks standbys).
   std::optional<Error> write_refusal = {};
+  // See Membership::has_state.
+  bool is_upgraded = false;
 };
 
 struct VerifyReport {

@@ -25,6 +25,8 @@ class Encoder {
   }
   void put(std::string_view text) {
     put(static_cast<std::uint32_t>(text.size()));
+    // Otherwise, the next field would move a long text to a buffer of twice the size.
+    if (text.size() >= kLongTextBytes) reserve_more(text.size());
     bytes_.append(text);
   }
   void put(const Value& value) {
@@ -34,9 +36,14 @@ class Encoder {
     if (const auto* text = std::get_if<std::string>(&value)) put(std::string_view(*text));
     if (const auto* blob = std::get_if<Blob>(&value)) put(std::string_view(blob->bytes));
   }
+  // Makes room for so many bytes, and a few short fields.
+  void reserve_more(std::size_t bytes) { bytes_.reserve(bytes_.size() + bytes + kSpareBytes); }
   std::string take() { return std::move(bytes_); }
 
  private:
+  static constexpr std::size_t kLongTextBytes = 64UL * 1024;
+  static constexpr std::size_t kSpareBytes = 256;
+
   std::string bytes_;
 };
 

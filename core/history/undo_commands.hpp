@@ -66,7 +66,7 @@ struct UndoReport {
     std::uint64_t deleted = 0;
   };
   struct Conflict {
-    // As in docs/guides/undo.md, such as "key_taken".
+    // As in docs/reference/undo.md, such as "key_taken".
     std::string reason;
     std::string detail;
     // A history block with one inserted row. Only the values of its key are set.

@@ -1,7 +1,7 @@
-// Holds what a node knows about its cluster: leader, mode, members and their reports. Only DbNode
-// changes it.
+// Holds what a node knows about its cluster: leader, mode, members and their reports. The node
+// and each of its lanes have one.
 //
-// Threads: members marked [any] may be used on any thread, the others only on the writer thread.
+// Threads: members marked [any] may be used on any thread, the others only on that of its owner.
 #pragma once
 
 #include <atomic>
@@ -37,11 +37,11 @@ class ClusterState {
   // When this node last became the leader, or ceased to be it.
   std::int64_t leadership_since_us = 0;
 
-  // The last entry that this node has applied.
+  // The last entry that a lane has applied, or that the node has delivered.
   Position applied;
-  // [any] As of `applied`.
+  // [any] As of the last delivered entry.
   std::atomic<ConsistencyMode> mode = ConsistencyMode::quorum;
-  // As of `applied`.
+  // As of the last delivered entry.
   Membership membership;
 
   // On the leader: the latest report of every other node.

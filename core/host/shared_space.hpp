@@ -5,9 +5,11 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 
 #include "core/data/consistency_mode.hpp"
 #include "core/storage/prepare_limits.hpp"
+#include "core/storage/space_ledger.hpp"
 #include "core/util/error.hpp"
 
 namespace quorate {
@@ -23,6 +25,18 @@ class SpaceForWrites {
   struct Room {
     std::uint64_t growth_bytes = kAnyGrowth;
     std::uint64_t write_bytes = kAnyGrowth;
+    // See PrepareLimits::all_kept_bytes.
+    std::uint64_t kept_bytes = kAnyGrowth;
+  };
+
+  struct EntrySize {
+    std::size_t bytes = 0;
+    // See ChangesPart::written_bytes.
+    std::uint64_t written_bytes = 0;
+    // Of the same database's entries before it, which the nodes may still have to apply.
+    std::size_t earlier_bytes = 0;
+    // No other part of its batch follows.
+    bool is_last = true;
   };
 
   virtual ~SpaceForWrites() = default;
@@ -33,10 +47,14 @@ class SpaceForWrites {
   // only for speed.
   virtual bool is_low() const = 0;
   virtual Room room_for_batch(ConsistencyMode mode) const = 0;
-  // Whether an entry of this size may be proposed. If it is a part of a batch, the nodes may still
-  // have to apply those before it.
-  virtual bool has_room_for(ConsistencyMode mode, std::size_t entry_bytes,
-                            std::size_t earlier_bytes) const = 0;
+  // Reserves room for an entry, to be held until it is applied or given up. Returns nullopt if it
+  // must not be proposed.
+  virtual std::optional<SpaceReservation> reserve(ConsistencyMode mode, EntrySize size) = 0;
+  // Whether reserve() has just failed only because of what other databases have reserved. Writes
+  // then wait for a moment, and the entry's should be retried.
+  virtual bool waits_for_others() const = 0;
+  // Whether the disks that the last batch needed were far from full.
+  virtual bool is_ample() const = 0;
   virtual Error no_room(ConsistencyMode mode) const = 0;
   // Whether writes must wait for space that is being freed.
   virtual bool writes_wait() const = 0;
@@ -44,6 +62,8 @@ class SpaceForWrites {
   // one needs.
   virtual bool takes_one_at_a_time() const = 0;
   virtual void take_one_at_a_time() = 0;
+  // Whether the database has a size limit of its own.
+  virtual bool has_size_limit() const { return false; }
 };
 
 // For committed entries.

@@ -21,6 +21,14 @@ constexpr std::size_t kLargeBytes = 1024UL * 1024;
 constexpr std::uint64_t kMarginBytes = 512UL * 1024;
 // With less, a follower may refuse one part of a large batch.
 constexpr std::uint64_t kLowBytes = 16UL * 1024 * 1024;
+// With so much free space on each node, the small entries of all open databases fit, and need no
+// reservation.
+constexpr std::uint64_t kAmpleShareBytes = 512UL * 1024 * 1024;
+constexpr std::uint64_t kUnreservedBytes = 64UL * 1024;
+// How long a database retries while others have reserved the space that it needs.
+constexpr std::int64_t kMaxCrowdedUs = 3'000'000;
+// A refusal that follows the last one by more than this is not that of its retry.
+constexpr std::int64_t kMaxRetryGapUs = 60'000'000;
 
 // A node that does not measure its free space does not count as full.
 std::uint64_t free_of(const AppliedReport& report) {
@@ -132,13 +140,42 @@ bool SpaceKeeper::waits_for_space(const Error& why) {
 }
 
 // Small entries must go on, because they may delete rows.
-bool SpaceKeeper::has_room_for(ConsistencyMode mode, std::size_t entry_bytes,
-                               std::size_t earlier_bytes) const {
-  if (reserve_ == nullptr) return true;
-  const bool is_large = entry_bytes + earlier_bytes > kLargeBytes;
-  if (is_large && free_where_needed(mode, Stored::log).first < 3 * entry_bytes + 2 * earlier_bytes)
+bool SpaceKeeper::fits_alone(ConsistencyMode mode, EntrySize size) const {
+  const bool is_large = size.bytes + size.earlier_bytes > kLargeBytes;
+  if (is_large &&
+      free_where_needed(mode, Stored::log).first < 3 * size.bytes + 2 * size.earlier_bytes)
     return false;
-  return reserve_->has_room_for(entry_bytes, earlier_bytes, cluster_.membership.members.size());
+  return reserve_->has_room_for(size.bytes, size.earlier_bytes, cluster_.membership.members.size());
+}
+
+std::optional<SpaceReservation> SpaceKeeper::reserve(ConsistencyMode mode, EntrySize size) {
+  if (reserve_ == nullptr) return SpaceReservation();
+  if (!fits_alone(mode, size)) return std::nullopt;
+  const std::uint64_t written = std::max<std::uint64_t>(size.bytes, size.written_bytes);
+  if (is_ample_ && written <= kUnreservedBytes) return SpaceReservation();
+  const std::uint64_t needed = size.bytes + 2 * written;
+  const std::uint64_t elsewhere = free_where_needed(mode, Stored::content).first;
+  const auto fits = [&](std::uint64_t of_others) {
+    const std::uint64_t free = reserve_->recent_free_bytes();
+    // Others may have used up the room since the transaction began to run.
+    if (of_others == 0)
+      return written <= std::min(free, std::max<std::uint64_t>(elsewhere, kLargeBytes));
+    return of_others + needed + 2 * size.earlier_bytes + kMarginBytes <=
+           std::min(free / cluster_.membership.members.size(), elsewhere);
+  };
+  if (SpaceReservation reserved = reserve_->ledger().reserve(node_.database(), needed, fits)) {
+    if (size.is_last) retry_us_ = 0;
+    return reserved;
+  }
+  wait_for_others();
+  return std::nullopt;
+}
+
+// Reservations are generous, so most of their space is soon free again.
+void SpaceKeeper::wait_for_others() {
+  const std::int64_t now = node_.now_us();
+  if (retry_us_ == 0 || now - retry_us_ > kMaxRetryGapUs) crowded_since_us_ = now;
+  retry_us_ = now - crowded_since_us_ < kMaxCrowdedUs ? now + kFreeingIntervalUs : 0;
 }
 
 // Nodes may share a disk, and each writes what is new three times: to its log, to the database's
@@ -149,7 +186,10 @@ SpaceKeeper::Room SpaceKeeper::room_for_batch(ConsistencyMode mode) const {
   const std::uint64_t share =
       (std::max(free, kMarginBytes) - kMarginBytes) / cluster_.membership.members.size();
   const std::uint64_t of_others = free_where_needed(mode, Stored::content).first;
-  const bool may_grow = !is_full() && (mode != ConsistencyMode::dual_write || !is_any_copy_full());
+  is_ample_ = std::min(share, of_others) >= kAmpleShareBytes + SpaceLedger::process_bytes();
+  // A database that was idle has not looked at the disk lately.
+  const bool may_grow = !is_full() && !reserve_->was_short() &&
+                        (mode != ConsistencyMode::dual_write || !is_any_copy_full());
   return {.growth_bytes = may_grow ? std::min(share, of_others) / 3 : 0,
           .write_bytes = std::min(share, std::max<std::uint64_t>(of_others / 2, kLargeBytes))};
 }
@@ -176,7 +216,7 @@ std::pair<std::uint64_t, NodeId> SpaceKeeper::free_where_needed(ConsistencyMode 
 }
 
 bool SpaceKeeper::writes_wait() const {
-  return !full_node_.empty() && node_.now_us() < writes_wait_until_us_;
+  return waits_for_others() || (is_full() && node_.now_us() < writes_wait_until_us_);
 }
 
 bool SpaceKeeper::takes_one_at_a_time() const {

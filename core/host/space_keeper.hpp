@@ -57,8 +57,9 @@ class SpaceKeeper final : public SpaceForWrites, public SpaceForEntries {
   bool is_full() const override { return !full_node_.empty(); }
   bool is_low() const override { return is_low_; }
   Room room_for_batch(ConsistencyMode mode) const override;
-  bool has_room_for(ConsistencyMode mode, std::size_t entry_bytes,
-                    std::size_t earlier_bytes) const override;
+  std::optional<SpaceReservation> reserve(ConsistencyMode mode, EntrySize size) override;
+  bool waits_for_others() const override { return retry_us_ != 0 && node_.now_us() < retry_us_; }
+  bool is_ample() const override { return is_ample_; }
   Error no_room(ConsistencyMode mode) const override;
   bool writes_wait() const override;
   bool takes_one_at_a_time() const override;
@@ -69,6 +70,8 @@ class SpaceKeeper final : public SpaceForWrites, public SpaceForEntries {
   void note_applied() override { awaits_space_ = false; }
 
  private:
+  bool fits_alone(ConsistencyMode mode, EntrySize size) const;
+  void wait_for_others();
   bool takes_part(const Member& member) const;
   NodeId find_full_node() const;
   bool is_any_copy_full() const;
@@ -93,6 +96,11 @@ class SpaceKeeper final : public SpaceForWrites, public SpaceForEntries {
   bool awaits_space_ = false;
   std::int64_t writes_wait_until_us_ = 0;
   std::int64_t one_at_a_time_until_us_ = 0;
+  // As of the last room_for_batch().
+  mutable bool is_ample_ = false;
+  // Since when the reservations of others have been in the way, and when to try again.
+  std::int64_t crowded_since_us_ = 0;
+  std::int64_t retry_us_ = 0;
   std::int64_t freed_us_ = 0;
   // When this node was last seen not to block the others.
   std::int64_t unblocked_us_ = 0;

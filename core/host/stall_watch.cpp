@@ -21,13 +21,16 @@ bool StallWatch::check(std::int64_t now_us) {
   } else {
     silence_us_ += passed;
   }
+  return is_stalled();
+}
+
+bool StallWatch::is_stalled() const {
   return silence_us_ >= kStalledUs;
 }
 
-bool StallWatch::is_stalled(std::int64_t now_us, std::int64_t election_timeout_us) const {
+bool StallWatch::is_log_stalled(std::int64_t now_us, std::int64_t election_timeout_us) const {
   const std::int64_t checked_us = checked_us_;
-  return silence_us_ >= kStalledUs ||
-         (checked_us != 0 && now_us - checked_us >= kStalledUs + 4 * election_timeout_us);
+  return checked_us != 0 && now_us - checked_us >= kStalledUs + 4 * election_timeout_us;
 }
 
 }  // namespace quorate

@@ -23,9 +23,10 @@ class StallWatch {
     constexpr std::int64_t kResponsiveUs = 300'000;
     return silence_us_ < kResponsiveUs;
   }
-  // [any] Returns whether one of the two threads hangs. The consensus thread runs at least once in
-  // a few election timeouts.
-  bool is_stalled(std::int64_t now_us, std::int64_t election_timeout_us) const;
+  // [any] What check() has last returned.
+  bool is_stalled() const;
+  // [any] Whether the consensus thread hangs. It runs at least once in a few election timeouts.
+  bool is_log_stalled(std::int64_t now_us, std::int64_t election_timeout_us) const;
 
  private:
   std::atomic<std::uint64_t> beats_ = 0;

@@ -18,6 +18,7 @@ namespace quorate {
 struct Submission {
   EntryKind kind = EntryKind::batch;
   Transaction transaction = {};
+  // Null for EntryKind::accounts that updates the spare copy.
   std::shared_ptr<const std::string> payload = {};
   // EntryKind::membership: the change that the payload is built from.
   SharedValue<MemberCall> change = {};
@@ -54,6 +55,8 @@ struct Submission {
   bool runs_alone = false;
   // It cannot be split, so only its deadline limits it, and others wait. Set when it runs.
   bool is_patient = false;
+  // No client waits for it, so it cuts no running transaction short.
+  bool can_wait = false;
   // Called exactly once.
   std::move_only_function<void(Result<WriteReceipt>)> done = {};
   // Passed along when the submission is forwarded.

@@ -38,28 +38,33 @@ void CatalogChanges::on_applied(const Entry& entry, Result<void> result) {
   lock.unlock();
   if (proposed.empty()) return;
   if (!result) return proposed.mapped()(fail(result));
-  proposed.mapped()(record ? record->info : DatabaseInfo{.id = entry.database});
+  proposed.mapped()(record ? record->info
+                           : DatabaseInfo{.id = entry.database, .created_index = entry.index});
 }
 
 void CatalogChanges::on_leadership_change() {
   std::unique_lock lock(mutex_);
   auto lost = std::exchange(proposed_, {});
+  for (auto& [id, seen] : unnamed_) seen = {};
   lock.unlock();
   for (auto& [position, done] : lost)
     done(fail(ErrorCode::leadership_lost, "The leader changed.", Outcome::unknown));
 }
 
-void CatalogChanges::discard_abandoned(Term term, std::int64_t now_us) {
-  // Its base may be made from a large backup before the first chunk is sent.
-  constexpr std::int64_t kUnnamedUs = 3'600'000'000;
+void CatalogChanges::discard_abandoned(Term term, std::int64_t now_us,
+                                       const std::function<bool(DatabaseId)>& is_busy) {
+  // The base is ready before the database is created, and its sender gives up if a chunk is late.
+  constexpr std::int64_t kGraceUs = 10'000'000;
+  const std::int64_t patience_us = to_us(host_.node.limits().default_timeout) + kGraceUs;
   std::vector<DatabaseId> abandoned;
   {
     const std::lock_guard lock(mutex_);
     for (auto& [id, seen] : unnamed_) {
       const Index last = host_.catalog.last_of(id);
-      const bool is_abandoned = last == seen.first && now_us - seen.second > kUnnamedUs;
-      if (is_abandoned) abandoned.push_back(id);
-      if (is_abandoned || last != seen.first) seen = {last, now_us};
+      if (last != seen.first || is_busy(id)) seen = {last, now_us};
+      if (now_us - seen.second <= patience_us) continue;
+      abandoned.push_back(id);
+      seen.second = now_us;
     }
   }
   for (const DatabaseId id : abandoned)

@@ -18,6 +18,8 @@ class CatalogChanges {
 
   explicit CatalogChanges(const LaneHost& host);
 
+  // If the change leaves no database with its id, the result has the entry's index as
+  // `created_index`.
   // Errors: those of Catalog::apply(); no_leader, leadership_lost. `done` is not called if the node
   // stops.
   void propose(Term term, CatalogChange change, Done done);
@@ -25,8 +27,9 @@ class CatalogChanges {
   void on_applied(const Entry& entry, Result<void> result);
   // The outcomes of those that are under way are unknown now.
   void on_leadership_change();
-  // As leader in this term.
-  void discard_abandoned(Term term, std::int64_t now_us);
+  // As leader in this term. `is_busy` tells whether a database still works on an entry.
+  void discard_abandoned(Term term, std::int64_t now_us,
+                         const std::function<bool(DatabaseId)>& is_busy);
 
  private:
   const LaneHost& host_;

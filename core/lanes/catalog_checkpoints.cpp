@@ -1,5 +1,6 @@
 #include "core/lanes/catalog_checkpoints.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/storage/file.hpp"
@@ -13,6 +14,10 @@ constexpr std::size_t kMostTouched = 256;
 // So that is also why one is made once the other databases have been quiet for this long.
 constexpr std::int64_t kQuietUs = 2'000'000;
 constexpr std::int64_t kAfterFailedWriteUs = 1'000'000;
+// A checkpoint flushes two files of each database. For every so many of them, it comes later by
+// CoreLimits::flush_entries. That has a limit, because each reads those entries after a crash.
+constexpr std::size_t kDatabasesPerInterval = 8;
+constexpr std::size_t kMaxIntervals = 4;
 
 }  // namespace
 
@@ -43,8 +48,11 @@ void CatalogCheckpoints::note(const Entry& entry, bool is_for_lane, std::int64_t
   const std::lock_guard lock(mutex_);
   volume_ = {.entries = volume_.entries + 1, .bytes = volume_.bytes + entry.bytes()};
   changes_.position = entry.position();
-  if (entry.database == kMainDatabase) return;
-  if (entry.kind == EntryKind::catalog) changes_.entries.push_back(entry);
+  // The upgrade is among these. Until it is stored, the node depends on `main`.
+  if (entry.kind == EntryKind::membership) is_hurried_ = true;
+  if (!is_for_lane && entry.kind != EntryKind::catalog) return;
+  if (entry.kind == EntryKind::catalog && entry.database != kClusterEntry)
+    changes_.entries.push_back(entry);
   changed_us_ = now_us;
   period_ = {.entries = period_.entries + 1, .bytes = period_.bytes + entry.bytes()};
   if (is_much(period_)) {
@@ -73,8 +81,10 @@ void CatalogCheckpoints::hurry() {
 bool CatalogCheckpoints::is_due(std::int64_t now_us) const {
   const std::lock_guard lock(mutex_);
   if (is_under_way_ || now_us < not_before_us_) return false;
-  return is_hurried_ || is_much(volume_) || changes_.last.size() >= kMostTouched ||
-         (changed_us_ && now_us - *changed_us_ >= kQuietUs);
+  const std::size_t intervals =
+      std::clamp<std::size_t>(changes_.last.size() / kDatabasesPerInterval, 1, kMaxIntervals);
+  return is_hurried_ || is_much({.entries = volume_.entries / intervals, .bytes = volume_.bytes}) ||
+         changes_.last.size() >= kMostTouched || (changed_us_ && now_us - *changed_us_ >= kQuietUs);
 }
 
 CatalogCheckpoints::Flushes CatalogCheckpoints::begin() {
@@ -121,6 +131,7 @@ void CatalogCheckpoints::write(const Changes& changes) {
     apply({.index = last.index, .term = last.term, .payload = {}, .database = id});
   if (const auto end = changes.position)
     apply({.index = end->index, .term = end->term, .payload = {}});
+  if (node_.keeps(Rule::store_cluster_state)) stored.catalog.set_cluster(*catalog_.cluster());
 
   const Result<void> written = write_catalog_file(store_.disk(), store_.catalog_file(), stored);
   lock.lock();

@@ -25,12 +25,17 @@ class CatalogCheckpoints {
   // For each database, the index up to which it has to be flushed.
   using Flushes = std::map<DatabaseId, Index>;
 
-  CatalogCheckpoints(const NodeRuntime& node, DatabaseStore& store, Executor& pool, Catalog stored)
+  // The catalog must not have taken any entry yet.
+  CatalogCheckpoints(const NodeRuntime& node, DatabaseStore& store, Executor& pool,
+                     const NodeCatalog& catalog)
       : node_(node),
         store_(store),
         pool_(pool),
-        index_(stored.position().index),
-        stored_(std::make_shared<const Catalog>(std::move(stored))) {}
+        catalog_(catalog),
+        index_(catalog.index()),
+        stored_(
+            catalog.read([](const Catalog& all) { return std::make_shared<const Catalog>(all); })) {
+  }
 
   // The other databases need the log only after this index.
   Index index() const { return index_; }
@@ -85,6 +90,7 @@ class CatalogCheckpoints {
   const NodeRuntime& node_;
   DatabaseStore& store_;
   Executor& pool_;
+  const NodeCatalog& catalog_;
   std::atomic<Index> index_;
   std::atomic<std::uint64_t> periods_ = 0;
 

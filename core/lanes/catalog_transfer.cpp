@@ -36,7 +36,7 @@ void CatalogTransfer::handle(CatalogCopy copy) {
       is_adopting_ = false;
       return;
     }
-    host_.listener.on_catalog_down(
+    host_.listener.on_node_down(
         NodeState::installing,
         {.code = ErrorCode::node_unavailable,
          .message = "Node " + host_.node.id() + " has fetched the catalog of databases.",

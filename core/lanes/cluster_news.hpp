@@ -1,5 +1,5 @@
 // Passes what a node knows about its cluster to its lanes. They cannot read the node's
-// ClusterState, and must not wait for its writer thread, which may be busy with `main`.
+// ClusterState, which belongs to its control thread.
 //
 // Threads: any.
 #pragma once
@@ -28,13 +28,20 @@ class ClusterNews {
     latest_.leadership = std::move(leadership);
     latest_.leadership_since_us = now_us;
     latest_.leader_commit = leader_commit;
+    latest_.reports.clear();
+    latest_.reported_us.clear();
     ++number_;
   }
 
-  // [writer thread]
-  void set_members(const ClusterState& cluster) {
+  void set_membership(Membership membership) {
     const std::lock_guard lock(mutex_);
-    latest_.membership = cluster.membership;
+    latest_.membership = std::move(membership);
+    ++number_;
+  }
+
+  // [control thread]
+  void set_reports(const ClusterState& cluster) {
+    const std::lock_guard lock(mutex_);
     latest_.reports = cluster.reports;
     latest_.reported_us = cluster.reported_us;
     ++number_;

@@ -18,22 +18,17 @@ class ComparisonWalk {
         table_(table),
         schedule_(host.timers, host.node.cluster_id(), to_us(host.node.timing().compare_every)) {}
 
-  // Returns whether a walk is under way.
-  bool maintain(std::int64_t now_us) {
+  void maintain(std::int64_t now_us) {
     if (!after_ && schedule_.is_due()) after_ = kMainDatabase;
-    if (!after_ || comparing_.sum() != 0) return after_.has_value();
+    if (!after_ || comparing_.sum() != 0) return;
     after_ = host_.catalog.read([this](const Catalog& catalog) { return next_in(catalog); });
-    if (!after_) {
-      schedule_.note_comparison();
-      return false;
-    }
+    if (!after_) return schedule_.note_comparison();
     const std::int64_t deadline_us = now_us + kPatienceUs;
     auto compare = [deadline_us, comparing = comparing_.add()](Result<Lane*> lane) mutable {
       if (lane) (*lane)->verify(deadline_us, [kept = std::move(comparing)](const auto&) {});
     };
     table_.visit(*after_,
                  {.deadline_us = deadline_us, .is_client = true, .visit = std::move(compare)});
-    return true;
   }
 
  private:

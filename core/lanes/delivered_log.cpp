@@ -3,6 +3,8 @@
 #include <utility>
 #include <vector>
 
+#include "core/replica/read_service.hpp"
+
 namespace quorate {
 namespace {
 
@@ -37,27 +39,7 @@ void DeliveredLog::when_reached(Index index, std::int64_t deadline_us, Done done
 
 void DeliveredLog::advance(Position handed) {
   std::unique_lock lock(mutex_);
-  handed_ = handed;
-  update(std::move(lock));
-}
-
-void DeliveredLog::hold_at(Position before) {
-  if (!node_.keeps(Rule::follow_cluster_entries)) return;
-  const std::lock_guard lock(mutex_);
-  holds_.push_back(before);
-  held_at_ = holds_.front().index;
-}
-
-void DeliveredLog::note_applied_by_main(Index applied) {
-  if (applied <= held_at_) return;
-  std::unique_lock lock(mutex_);
-  while (!holds_.empty() && holds_.front().index < applied) holds_.pop_front();
-  held_at_ = holds_.empty() ? kNoHold : holds_.front().index;
-  update(std::move(lock));
-}
-
-void DeliveredLog::update(std::unique_lock<std::mutex> lock) {
-  position_ = holds_.empty() ? handed_ : std::min(handed_, holds_.front());
+  position_ = handed;
   index_ = position_.index;
   std::vector<Done> ready;
   while (!waiters_.empty() && waiters_.begin()->first <= position_.index)
@@ -66,21 +48,16 @@ void DeliveredLog::update(std::unique_lock<std::mutex> lock) {
   for (Done& done : ready) done({});
 }
 
-bool DeliveredLog::expire(std::int64_t now_us) {
+void DeliveredLog::expire(std::int64_t now_us, bool is_disk_full) {
   std::multimap<Index, Waiter> late;
   std::unique_lock lock(mutex_);
   for (auto waiter = waiters_.begin(); waiter != waiters_.end();) {
     const auto each = waiter++;
     if (each->second.deadline_us <= now_us) late.insert(waiters_.extract(each));
   }
-  const bool has_more = !waiters_.empty();
   lock.unlock();
-  for (auto& [index, waiter] : late) {
-    waiter.done(fail(ErrorCode::stale_read, "Node " + node_.id() + " has applied index " +
-                                                std::to_string(index_) + " and did not reach " +
-                                                std::to_string(index) + " in time."));
-  }
-  return has_more;
+  for (auto& [index, waiter] : late)
+    waiter.done(fail(stale_read(node_.id(), index_, index, is_disk_full)));
 }
 
 void DeliveredLog::close() {

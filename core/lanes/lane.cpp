@@ -5,11 +5,10 @@
 namespace quorate {
 namespace {
 
-// Between two sweeps of a lane that is being repaired or closed, that has other work, and that has
-// none. Dozens of lanes may have work at the same time.
+// Between two sweeps of a lane that is being repaired or closed, and of one that has other work.
+// Dozens of lanes may have work at the same time.
 constexpr std::int64_t kUrgentSweepUs = 25'000;
 constexpr std::int64_t kBusySweepUs = 100'000;
-constexpr std::int64_t kIdleSweepUs = 2'000'000;
 constexpr std::int64_t kWindDownUs = 1'000;
 constexpr std::int64_t kAskForCopyUs = 200'000;
 constexpr std::int64_t kFlushAgainUs = 200'000;
@@ -21,6 +20,7 @@ Lane::Lane(const LaneHost& host, LaneOwner& owner, LaneRuntime& runtime, OpenedL
     : host_(host),
       owner_(owner),
       runtime_(runtime),
+      role_(runtime.role()),
       node_(runtime.node()),
       record_(std::move(opened.record)),
       start_(opened.start),
@@ -32,9 +32,14 @@ Lane::Lane(const LaneHost& host, LaneOwner& owner, LaneRuntime& runtime, OpenedL
       replica_(replica_host(), std::move(opened.replica), start_),
       feed_(runtime, host.delivered, health_, *this, replica_, start_.applied.index),
       reports_(node_, cluster_, health_, replica_),
+      format_(node_, cluster_, health_, *this, replica_,
+              {.hosts_all_members = host.hosts_all_members,
+               .part_bytes = host.part_bytes,
+               .yield_leadership = [this] { host_.listener.yield_leadership(); }}),
       size_bytes_(replica_.size_bytes()) {
   cluster_.applied = start_.applied;
   health_.explain(NodeHealth::Topic::state, opened.repair_reason);
+  role_.on_change(parts_);
 }
 
 ReplicaHost Lane::replica_host() {
@@ -42,7 +47,7 @@ ReplicaHost Lane::replica_host() {
           .cluster = cluster_,
           .accounts = host_.accounts,
           .health = health_,
-          .stall_watch = stall_watch_,
+          .stall_watch = role_.stall_watch(),
           .consensus = runtime_,
           .loop = *this,
           .router = *this,
@@ -55,6 +60,7 @@ ReplicaHost Lane::replica_host() {
 
 Lane::~Lane() {
   std::vector<Submission> untouched = replica_.close_writes();
+  format_.start_over();
   replica_.close_reads(database_not_open(node_.id(), "The database was closed. Retry shortly."));
   if (!untouched.empty()) host_.router.give_back(std::move(untouched));
 }
@@ -79,6 +85,7 @@ void Lane::give(LaneDelivery delivery) {
   feed_.expect(delivery.entry.index);
   node_.post([this, delivery = std::move(delivery)]() mutable {
     cluster_.matches = std::move(delivery.matches);
+    format_.note_committed(delivery.entry);
     feed_.take(std::move(delivery));
     feed_.feed();
     // While nobody else waits, the client hears of it first.
@@ -112,6 +119,7 @@ void Lane::take(const NodeId& from, MessageBody& body) {
 
 void Lane::on_unreachable(const NodeId& node) {
   node_.post([this, node] {
+    reports_.on_unreachable(node);
     if (!is_closing_) replica_.on_unreachable(node);
     advance();
   });
@@ -138,6 +146,17 @@ void Lane::ask_to_close(bool must_close) {
 
 void Lane::drop() {
   node_.post([this] { health_.go_down(NodeState::removed, database_gone()); });
+}
+
+void Lane::fetch_snapshot(NodeId leader, Index at_least) {
+  node_.post([this, leader = std::move(leader), at_least] {
+    if (!is_closing_) replica_.fetch_snapshot(leader, at_least, true);
+  });
+}
+
+void Lane::submit(Submission&& submission) {
+  if (format_.must_wait(submission)) return format_.hold(std::move(submission));
+  replica_.submit(std::move(submission));
 }
 
 void Lane::submit_forwarded(Submission submission, Term term) {
@@ -170,6 +189,7 @@ std::optional<std::int64_t> Lane::busy_until_us() const {
 // --- the main loop: every event ends in advance() ---
 
 void Lane::advance() {
+  role_.stall_watch().beat();
   if (is_closing_) return;
   read_news();
   confirm_start();
@@ -183,7 +203,8 @@ void Lane::advance() {
     update_leads();
     replica_.resume_waiting();
   }
-  reports_.send();
+  if (reports_.take_due()) role_.report(node_, parts_);
+  role_.on_applied(parts_);
   // A leadership transfer also waits for a statement that is still running.
   if (replica_.queued_writes() != 0 && busy_until_us_ == kNotBusy) busy_until_us_ = 0;
   replica_.run_writes();
@@ -191,7 +212,7 @@ void Lane::advance() {
 
   const std::int64_t busy_until = replica_.busy_until_us().value_or(kNotBusy);
   if (busy_until_us_.exchange(busy_until) != busy_until && host_.news.holds_writes)
-    host_.listener.on_lane_drained();
+    host_.listener.wake();
   const Index wanted = flush_through_;
   const bool can_flush = health_.is_running() && cluster_.applied.index >= wanted &&
                          replica_.unfinished_from().value_or(wanted + 1) > wanted;
@@ -206,6 +227,7 @@ void Lane::advance() {
 void Lane::on_progress(Position applied) {
   cluster_.applied = applied;
   size_bytes_ = replica_.size_bytes();
+  role_.on_change(parts_);
   if (applied.index == own_index()) host_.listener.on_lane_applied(node_.database());
 }
 
@@ -228,6 +250,7 @@ void Lane::read_news() {
     reports_.clear();
     disks_.on_leadership_change();
     replica_.on_leadership_change();
+    format_.start_over();
     if (before.role == Role::leader) replica_.on_leadership_lost();
     if (cluster_.leadership.role == Role::leader) advance_at(cluster_.leadership.term_start);
   }
@@ -268,18 +291,19 @@ bool Lane::flush() {
 // --- deadlines ---
 
 void Lane::arm_sweep() {
-  if (is_closing_) return;
+  if (is_closing_ || sweep_us_ <= node_.now_us() + kUrgentSweepUs) return;
   const bool is_urgent = !health_.is_running() || must_close_ || holds_writes();
   const bool has_work = is_urgent || !replica_.is_idle() || !feed_.is_idle() ||
                         busy_until_us_ != kNotBusy || reports_.is_sending() || flush_through_ != 0;
-  const std::int64_t pause_us = has_work ? kBusySweepUs : kIdleSweepUs;
+  const std::int64_t pause_us =
+      std::min(has_work ? kBusySweepUs : kIdleSweepUs, role_.pace().sleep_us);
   const std::int64_t due_us = node_.now_us() + (is_urgent ? kUrgentSweepUs : pause_us);
   if (sweep_us_ <= due_us) return;
   sweep_us_ = due_us;
-  node_.writer().post_at(due_us, [this, due_us, has_work] {
+  node_.writer().post_at(due_us, [this, due_us, pause_us] {
     if (sweep_us_ != due_us || is_closing_) return;
     sweep_us_ = std::numeric_limits<std::int64_t>::max();
-    if (!has_work) replica_.reads().close_spare_readers();
+    if (pause_us == kIdleSweepUs) replica_.reads().close_spare_readers();
     sweep();
   });
 }
@@ -291,15 +315,17 @@ void Lane::sweep() {
   replica_.expire_queued(now);
   replica_.expire_reads(now, disks_.is_short());
   replica_.maintain_snapshots();
-  if (health_.state() == NodeState::repairing) fetch_copy(now);
+  if (health_.state() == NodeState::repairing) repair(now);
   if (health_.is_running()) {
     replica_.maintain(now);
+    format_.maintain();
     replica_.maintain_engine();
     make_room();
     end_abandoned_batch();
     replica_.check_database(now);
     replica_.expire_writes(now);
   }
+  role_.on_change(parts_);
   advance();
 }
 
@@ -312,20 +338,28 @@ void Lane::make_room() {
 }
 
 // The leader is asked first. If it is this node, or has no sound copy either, any other will do.
-void Lane::fetch_copy(std::int64_t now_us) {
+void Lane::repair(std::int64_t now_us) {
   if (replica_.fetches_snapshot() || (asked_us_ && now_us - *asked_us_ < kAskForCopyUs)) return;
+  // A new leader may not know all members and accounts yet.
+  const auto is_informed = [this] { return !host_.is_active || !holds_writes(); };
+  const bool was_informed = is_informed();
+  read_news();
+  if (was_informed && is_informed() &&
+      replica_.use_last_copy(host_.is_active ? host_.accounts.current().get() : nullptr))
+    return;
+  const std::optional<Index> at_least = role_.repair_from(record_);
   std::vector<NodeId> sources;
   for (const Member& member : cluster_.membership.members) {
     if (!member.witness && member.id != node_.id() && node_.reaches(member.id))
       sources.push_back(member.id);
   }
-  if (sources.empty()) return;
+  if (sources.empty() || !at_least) return;
   const NodeId& leader = cluster_.leadership.leader;
-  const bool asks_leader = !asked_us_ && std::ranges::find(sources, leader) != sources.end();
+  const bool asks_leader =
+      (!asked_us_ || !host_.is_active) && std::ranges::find(sources, leader) != sources.end();
   asked_us_ = now_us;
-  // An older snapshot could lead to the same failure again.
   replica_.fetch_snapshot(asks_leader ? leader : sources[node_.writer().random() % sources.size()],
-                          record_.last.index);
+                          *at_least, false);
 }
 
 // All replicas hold the parts that an earlier lane of this leader has sent, and keep the log for
@@ -346,7 +380,9 @@ bool Lane::is_idle() const {
 }
 
 void Lane::close_if_idle() {
-  if (is_closing_ || !is_idle()) return;
+  if (is_closing_) return;
+  replica_.write_deferred();
+  if (!is_idle()) return;
   if (!owner_.retire(node_.database(), [this] { return runtime_.is_unused() && is_idle(); }))
     return;
   is_closing_ = true;
@@ -359,14 +395,17 @@ void Lane::close_if_idle() {
 void Lane::on_down(NodeState state, Error why) {
   if (std::exchange(is_closing_, true)) return;
   cluster_.leads = false;
-  owner_.on_down(node_.database(), state, why);
+  const bool ends_node = role_.needs_node_reopened(parts_);
+  if (!ends_node) owner_.on_down(node_.database(), state, why);
   replica_.abandon_writes();
+  format_.start_over();
   feed_.clear();
-  if (state != NodeState::removed) {
-    why = database_not_open(node_.id(),
-                            "Node " + node_.id() + " has closed the database. " + why.message);
-  }
-  replica_.stop(why);
+  replica_.stop(
+      state == NodeState::removed
+          ? why
+          : database_not_open(node_.id(),
+                              "Node " + node_.id() + " has closed the database. " + why.message));
+  if (ends_node) return host_.listener.on_node_down(state, std::move(why));
   node_.post([this] { wind_down(); });
 }
 

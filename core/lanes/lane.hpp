@@ -1,6 +1,5 @@
-// One open database other than `main`, on one node. It does for its Replica what DbNode does for
-// that of `main`, on a strand of its own: it feeds it entries, messages and the time. If the
-// replica fails or receives a snapshot, only this lane goes down and is opened again.
+// One open database on one node. It feeds its Replica entries, messages and the time, on a strand
+// of its own. If the replica fails or receives a snapshot, this lane goes down and is opened again.
 //
 // Threads: members marked [any] may be called from any thread while a LaneRuntime::use() is held,
 // and return immediately. Everything else runs on the strand.
@@ -33,7 +32,8 @@ class Lane final : private HealthListener,
                    private WriteRouter,
                    private MemberChanges {
  public:
-  using Answer = std::move_only_function<void(Result<WriteReceipt>)>;
+  // Between two sweeps of a lane that has no work.
+  static constexpr std::int64_t kIdleSweepUs = 2'000'000;
 
   // `proposed`: the last entry that an earlier lane of this database has proposed.
   Lane(const LaneHost& host, LaneOwner& owner, LaneRuntime& runtime, OpenedLane opened,
@@ -58,14 +58,20 @@ class Lane final : private HealthListener,
   void wake();
   // Has it flush once it has applied this index, and tell the CatalogCheckpoints.
   void flush_through(Index index);
+  // Has it write its deferred batches soon.
+  void hurry_deferred() { replica_.hurry_deferred(); }
   // Asks it to close at its next idle moment, or takes that back.
   void ask_to_close(bool must_close);
   // The database has been deleted. Takes effect after the entries before that.
   void drop();
+  // The leader's log lacks the entries that this node needs next.
+  void fetch_snapshot(NodeId leader, Index at_least);
+  // [consensus thread] See CulpritWatch::check().
+  bool check_culprit(bool is_stalled) { return replica_.check_culprit(is_stalled); }
 
   // --- requests, all [any] ---
 
-  void submit(Submission&& submission) override { replica_.submit(std::move(submission)); }
+  void submit(Submission&& submission) override;
   // Takes a write that was sent to this node as the leader of `term`, or as any leader if that is
   // 0.
   void submit_forwarded(Submission submission, Term term);
@@ -87,6 +93,8 @@ class Lane final : private HealthListener,
 
   // The last entry that is in its engine.
   Index stored_index() const { return replica_.stored_index(); }
+  // Only on the strand.
+  Digest digest() const { return replica_.digest(); }
 
  private:
   static constexpr std::int64_t kNotBusy = -1;
@@ -94,20 +102,15 @@ class Lane final : private HealthListener,
   void advance() override;
   void advance_at(Index index) override;
   void on_down(NodeState state, Error why) override;
-  void on_detail() override {}
+  void on_detail() override { role_.on_change(parts_); }
   void on_progress(Position applied) override;
-  // The log of another database has no entries for the whole cluster.
-  void on_comparison() override {}
-  void on_mode(ConsistencyMode /*mode*/) override {}
-  void on_membership(const Membership& /*membership*/) override {}
-  void on_accounts(Accounts /*accounts*/) override {}
+  void on_comparison() override { role_.on_comparison(); }
   void give_back(std::vector<Submission> submissions) override {
     host_.router.give_back(std::move(submissions));
   }
   bool has_arrivals() const override { return arrivals_.sum() != 0; }
-  Result<Membership> changed(const Membership& before,
-                             const MemberCall& /*change*/) const override {
-    return before;
+  Result<Membership> changed(const ClusterState& cluster, const MemberCall& change) const override {
+    return host_.members.changed(cluster, change);
   }
   bool holds_writes() const override;
 
@@ -120,7 +123,7 @@ class Lane final : private HealthListener,
   void sweep();
   void arm_sweep();
   void make_room();
-  void fetch_copy(std::int64_t now_us);
+  void repair(std::int64_t now_us);
   void end_abandoned_batch();
   bool is_idle() const;
   void close_if_idle();
@@ -129,6 +132,7 @@ class Lane final : private HealthListener,
   const LaneHost& host_;
   LaneOwner& owner_;
   LaneRuntime& runtime_;
+  LaneRole& role_;
   const NodeRuntime& node_;
   // As of the opening.
   const DatabaseRecord record_;
@@ -136,13 +140,17 @@ class Lane final : private HealthListener,
   const Position proposed_;
   ClusterState cluster_;
   NodeHealth health_;
-  // Nobody checks it: a lane that hangs must not cost the node its leadership.
-  StallWatch stall_watch_;
   SpaceKeeper disks_;
   LaneSpace space_;
   Replica replica_;
   LaneFeed feed_;
   LaneReports reports_;
+  FormatSwitch format_;
+  const LaneParts parts_{.replica = replica_,
+                         .cluster = cluster_,
+                         .health = health_,
+                         .disks = disks_,
+                         .format = format_};
 
   // [any]
   SharedCount arrivals_;

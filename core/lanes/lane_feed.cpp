@@ -13,9 +13,14 @@ void LaneFeed::take(LaneDelivery delivery) {
 
 void LaneFeed::feed() {
   if (!health_.is_running()) return;
-  for (; missed_.empty() && !waiting_.empty(); waiting_.pop_front()) {
+  for (; !waiting_.empty(); waiting_.pop_front()) {
     Entry& entry = waiting_.front().entry;
-    if (entry.payload) {
+    if (!missed_.empty()) {
+      // Entries that lie close together are read back at once.
+      constexpr Index kMaxGap = 16;
+      if (entry.payload || entry.index > missed_.last + kMaxGap) break;
+      missed_.last = std::max(missed_.last, entry.index);
+    } else if (entry.payload) {
       add(entry);
     } else {
       missed_ = {.after = std::max(fed_, entry.index - 1), .last = entry.index};
@@ -33,7 +38,7 @@ void LaneFeed::feed() {
 void LaneFeed::add(Entry entry) {
   if (entry.index <= fed_) return;
   fed_ = entry.index;
-  replica_.take_committed({std::move(entry)});
+  replica_.take_committed(std::move(entry));
 }
 
 // Reads more only once the replica has applied the last part, which bounds the memory.
@@ -63,14 +68,18 @@ void LaneFeed::read_missed() {
 }
 
 void LaneFeed::release_applied() {
-  while (!unapplied_.empty() && unapplied_.front().entry.index <= replica_.applied_index())
-    unapplied_.pop_front();
+  const Index written = replica_.applied_index();
+  const Index applied = std::max(written, replica_.own_index());
+  for (; !unapplied_.empty() && unapplied_.front().entry.index <= applied; unapplied_.pop_front())
+    unwritten_.emplace_back(unapplied_.front().entry.index, std::move(unapplied_.front().bytes));
+  while (!unwritten_.empty() && unwritten_.front().first <= written) unwritten_.pop_front();
 }
 
 void LaneFeed::clear() {
   missed_ = {};
   waiting_.clear();
   unapplied_.clear();
+  unwritten_.clear();
 }
 
 }  // namespace quorate

@@ -70,6 +70,8 @@ class LaneFeed {
   std::deque<LaneDelivery> waiting_;
   // Without their payloads.
   std::deque<LaneDelivery> unapplied_;
+  // LaneDelivery::bytes of the deferred batches, which still need room on the disk.
+  std::deque<std::pair<Index, SharedCount::Share>> unwritten_;
 };
 
 }  // namespace quorate

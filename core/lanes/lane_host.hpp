@@ -3,13 +3,14 @@
 
 #include <functional>
 
+#include "core/host/member_changes.hpp"
 #include "core/host/node_accounts.hpp"
 #include "core/host/write_router.hpp"
 #include "core/lanes/catalog_checkpoints.hpp"
 #include "core/lanes/cluster_news.hpp"
 #include "core/lanes/delivered_log.hpp"
+#include "core/replica/replica_opening.hpp"
 #include "core/storage/space_reserve.hpp"
-#include "core/writing/outcome_memory.hpp"
 
 namespace quorate {
 
@@ -17,29 +18,43 @@ namespace quorate {
 class LaneListener {
  public:
   virtual ~LaneListener() = default;
-  // A lane has finished its writes, for which a leadership transfer may be waiting.
-  virtual void on_lane_drained() = 0;
+  // A leadership transfer or a compaction may be able to continue.
+  virtual void wake() = 0;
+  // [consensus thread] NodeCatalog::cluster() has changed.
+  virtual void on_cluster_change() = 0;
+  // Sends the node's report at once.
+  virtual void report_progress() = 0;
+  // See LogScrubber::start() and MembershipManager::yield_leadership().
+  virtual void check_log() = 0;
+  virtual void yield_leadership() = 0;
   // See NodeObserver::on_applied().
   virtual void on_lane_applied(DatabaseId database) = 0;
   // A database is closed to be opened again, see NodeObserver::on_down().
   virtual void on_lane_down(const DatabaseInfo& database, NodeState state, const Error& why) = 0;
-  // The whole node must go down.
-  virtual void on_catalog_down(NodeState state, Error why) = 0;
+  // The whole node must go down. Stops all lanes.
+  virtual void on_node_down(NodeState state, Error why) = 0;
 };
 
 // What the node itself provides.
 struct LaneOptions {
   const NodeRuntime& node;
-  // Only its members marked [any].
+  // Except on the control thread, only its members marked [any].
   const ClusterState& cluster;
-  const NodeAccounts& accounts;
+  NodeAccounts& accounts;
   Consensus& consensus;
   // Only give_back().
   WriteRouter& router;
   LaneListener& listener;
+  // Only changed().
+  const MemberChanges& members;
   DatabaseStore& store;
   Executor& pool;
   Executor& timers;
+  // See NodeOptions for these four.
+  Executor& writer;
+  MainFiles main_files = {};
+  std::function<std::int64_t()> writer_cpu_us = {};
+  bool hosts_all_members = false;
   // Null: free disk space is not checked.
   SpaceReserve* reserve = nullptr;
   // Size of the changes that one log entry holds, approximately.
@@ -53,7 +68,8 @@ struct LaneHost : LaneOptions {
   const ClusterNews& news;
   // The node's term when it was opened.
   Term opened_in = 0;
-  std::shared_ptr<OutcomeMemory> outcomes = std::make_shared<OutcomeMemory>();
+  // See LanesStart::is_active.
+  bool is_active = true;
 };
 
 }  // namespace quorate

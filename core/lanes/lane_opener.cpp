@@ -3,18 +3,40 @@
 #include "core/catalog/database_meta.hpp"
 
 namespace quorate {
-namespace {
-
-bool is_fault_of_files(const Error& error) {
-  return error.code == ErrorCode::corrupt || error.code == ErrorCode::quarantined;
-}
-
-}  // namespace
 
 void LaneOpener::run() {
-  // Read first: a later checkpoint requires more of the files, and never less.
-  opened_.start.log_base = host_.checkpoints.index();
-  Result<void> done = open_files();
+  Result<void> done = runtime_.role().open_files(opened_);
+  done&& opened_.lacks_meta ? find_position() : check(std::move(done));
+}
+
+// No two databases share an index, so an entry of this one shows whose file it is.
+void LaneOpener::find_position() {
+  const Index index = engine().get_version().index;
+  for (const Position known : {runtime_.role().required_of(opened_), opened_.record.last}) {
+    if (known.index == index) return restore_meta(known);
+  }
+  runtime_.read_some(index, index, [this](Result<std::vector<Entry>> entries) {
+    runtime_.node().post([this, entries = std::move(entries)] {
+      if (entries && entries->front().database == id())
+        return restore_meta(entries->front().position());
+      finish(fail(ErrorCode::corrupt,
+                  "Its file has lost its state, and is at no position of this database. Put the "
+                  "right files back, or import the file as a new database."));
+    });
+  });
+}
+
+void LaneOpener::restore_meta(Position position) {
+  host_.listener.on_lane_down(opened_.record.info, NodeState::installing,
+                              {.code = ErrorCode::node_unavailable,
+                               .message = "The only copy has lost its state. It is used again, "
+                                          "without its history and idempotency keys."});
+  ClusterMeta meta = first_meta(host_.node.cluster_id(), host_.node.id(), opened_.record);
+  meta.applied = position;
+  check(engine().write_meta(meta));
+}
+
+void LaneOpener::check(Result<void> done) {
   if (done) done = install_snapshot();
   if (!done) return finish(std::move(done));
 
@@ -24,33 +46,6 @@ void LaneOpener::run() {
   missing.after = std::max(missing.after, opened_.start.log_base);
   replay_.emplace(engine(), id());
   replay(missing);
-}
-
-// The empty database that takes the place of unusable files is older than the catalog requires,
-// unless the log still has all that they held.
-Result<void> LaneOpener::open_files() {
-  Result<void> opened = open_own_files();
-  if (opened || !is_fault_of_files(opened.error())) return opened;
-  opened_.replica.snapshots.reset();
-  opened_.replica.engine.reset();
-  host_.listener.on_lane_down(opened_.record.info, NodeState::quarantined, opened.error());
-  if (auto moved = host_.store.set_aside(id()); !moved) return moved;
-  return open_own_files();
-}
-
-Result<void> LaneOpener::open_own_files() {
-  auto files = host_.store.open(id());
-  if (!files) return fail(files);
-  opened_.replica.engine = std::move(files->engine);
-  opened_.replica.snapshots = std::move(files->snapshots);
-  const auto meta = engine().read_meta();
-  if (!meta) return fail(meta);
-  const ClusterMeta first = first_meta(host_.node.cluster_id(), host_.node.id(), opened_.record);
-  if (*meta && (*meta)->cluster_id == first.cluster_id) return {};
-  const Result<bool> is_new = *meta ? false : engine().is_empty();
-  if (!is_new) return fail(is_new);
-  if (!*is_new) return fail(ErrorCode::corrupt, "Its files are those of another database.");
-  return engine().write_meta(first);
 }
 
 Result<void> LaneOpener::install_snapshot() {
@@ -67,10 +62,11 @@ Result<void> LaneOpener::install_snapshot() {
 std::string LaneOpener::reason_to_distrust(EntryRange missing) {
   const Position stored = engine().get_version();
   const Index lowest = missing.empty() ? stored.index : std::min(stored.index, missing.after);
-  const Position required = host_.checkpoints.required_of(opened_.record);
+  const Position required = runtime_.role().required_of(opened_);
   const bool is_older = lowest < required.index && host_.node.keeps(Rule::notice_older_database);
   const bool is_foreign =
-      (stored.index == required.index && stored != required) || !host_.catalog.allows(id(), stored);
+      (required.term != 0 && stored.index == required.index && stored != required) ||
+      !host_.catalog.allows(id(), stored);
   opened_.start.fits_log = !is_older && !is_foreign;
   if (is_foreign) return "Its copy has changes that are not in the log.";
   if (is_older && stored == opened_.record.created) return "This node has no copy of it.";

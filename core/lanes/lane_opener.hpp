@@ -1,4 +1,4 @@
-// Opens the files of a database other than `main`, and finds out whether they can be trusted. It
+// Opens the files of a database, and finds out whether they can be trusted. It
 // creates the empty database if there is none, installs a received snapshot, and replays what a
 // crash has left missing in parts of the engine.
 //
@@ -9,20 +9,8 @@
 
 #include "core/lanes/lane_runtime.hpp"
 #include "core/replica/log_replay.hpp"
-#include "core/replica/replica_opening.hpp"
 
 namespace quorate {
-
-struct OpenedLane {
-  bool repairs() const { return !repair_reason.empty(); }
-
-  DatabaseRecord record;
-  ReplicaOptions replica;
-  // Only `applied`, `log_base` and `fits_log` are set.
-  ReplicaStart start = {};
-  // Why the database must be fetched from another node; empty if it need not.
-  std::string repair_reason = {};
-};
 
 class LaneOpener {
  public:
@@ -39,8 +27,9 @@ class LaneOpener {
  private:
   DatabaseId id() const { return opened_.record.info.id; }
   ReplicatedEngine& engine() const { return *opened_.replica.engine; }
-  Result<void> open_files();
-  Result<void> open_own_files();
+  void find_position();
+  void restore_meta(Position position);
+  void check(Result<void> done);
   Result<void> install_snapshot();
   std::string reason_to_distrust(EntryRange missing);
   void replay(EntryRange missing);

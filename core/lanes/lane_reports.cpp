@@ -18,8 +18,12 @@ void LaneReports::take_of_lane(const NodeId& from, AppliedReport report) {
   Heard& heard = of_lanes_[from];
   if (report.state == NodeState::running)
     report.applied = std::max(report.applied, heard.report.applied);
-  heard = {.report = std::move(report), .at_us = node_.now_us()};
-  merge();
+  // Messages that reached its process while the node was being opened are lost.
+  if (heard.is_gone || report.state != heard.report.state) replica_.on_come_up(from);
+  heard = {.report = std::move(report),
+           .holds_until_us = node_.now_us() + kReportHoldsUs,
+           .is_gone = false};
+  add(from, heard);
 }
 
 void LaneReports::merge() {
@@ -27,18 +31,23 @@ void LaneReports::merge() {
   for (auto& [member, report] : cluster_.reports) {
     report.applied = {};
     report.doubt = 0;
-    // It may have this database or not, so it is neither waited for nor taken for damaged.
-    if (report.fetches_databases || report.state == NodeState::repairing)
-      report.state = NodeState::installing;
+    // It may have this database or not, so it is neither waited for nor taken for damaged. A node
+    // of release 0.4 serves no database while it repairs `main`, whose state it reports.
+    const bool is_away = report.state != NodeState::running && !cluster_.membership.has_state;
+    report.state = report.fetches_databases || is_away ? NodeState::installing : NodeState::running;
   }
-  for (const auto& [member, heard] : of_lanes_) {
-    AppliedReport& report = cluster_.reports[member];
-    report.applied = heard.report.applied;
-    if (node_.now_us() - heard.at_us > kReportHoldsUs) continue;
-    report.doubt = heard.report.doubt;
-    report.state = heard.report.state;
-    report.detail = heard.report.detail;
-  }
+  for (const auto& [member, heard] : of_lanes_) add(member, heard);
+}
+
+void LaneReports::add(const NodeId& member, const Heard& heard) {
+  const bool holds = node_.now_us() < heard.holds_until_us;
+  if (!holds && !cluster_.reports.contains(member)) return;
+  AppliedReport& report = cluster_.reports.try_emplace(member, heard.report).first->second;
+  report.applied = heard.report.applied;
+  if (!holds) return;
+  report.doubt = heard.report.doubt;
+  report.state = heard.report.state;
+  report.detail = heard.report.detail;
 }
 
 bool LaneReports::is_sending() const {
@@ -46,21 +55,16 @@ bool LaneReports::is_sending() const {
          (!health_.is_running() || replica_.doubt() != 0 || node_.now_us() < repeats_until_us_);
 }
 
-void LaneReports::send() {
+bool LaneReports::take_due() {
   const bool is_due = replica_.is_report_due();
   // The first report takes back what an earlier lane has said while it was being repaired.
-  if (!is_due && !is_sending() && sent_us_ != 0) return;
+  if (!is_due && !is_sending() && sent_us_ != 0) return false;
   const std::int64_t now = node_.now_us();
-  if (!is_due && now - sent_us_ < kRepeatReportUs) return;
+  if (!is_due && now - sent_us_ < kRepeatReportUs) return false;
   replica_.note_reported();
   sent_us_ = now;
   if (is_due) repeats_until_us_ = now + kReportHoldsUs;
-  const NodeId& leader = cluster_.leadership.leader;
-  if (leader.empty() || leader == node_.id()) return;
-  node_.send(leader, AppliedReport{.applied = cluster_.applied,
-                                   .state = health_.state(),
-                                   .doubt = replica_.doubt(),
-                                   .detail = health_.detail()});
+  return true;
 }
 
 }  // namespace quorate

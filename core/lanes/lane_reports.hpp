@@ -23,22 +23,26 @@ class LaneReports {
 
   void take_of_nodes(std::map<NodeId, AppliedReport> reports);
   void take_of_lane(const NodeId& from, AppliedReport report);
+  void on_unreachable(const NodeId& node) { of_lanes_[node].is_gone = true; }
   void clear() { of_lanes_.clear(); }
   // Combines both. Call this periodically, too, because what a lane has said expires.
   void merge();
 
   // --- as follower ---
 
-  // Reports to the leader if that is due.
-  void send();
+  // Returns whether a report is due, which then counts as sent.
+  bool take_due();
   // Whether it will report again without a new reason.
   bool is_sending() const;
 
  private:
   struct Heard {
     AppliedReport report;
-    std::int64_t at_us = 0;
+    std::int64_t holds_until_us = 0;
+    bool is_gone = true;
   };
+
+  void add(const NodeId& member, const Heard& heard);
 
   const NodeRuntime& node_;
   ClusterState& cluster_;

@@ -1,26 +1,16 @@
 #include "core/lanes/lane_runtime.hpp"
 
 namespace quorate {
-namespace {
 
-// A process has these limits for all its databases together, and a lane that is inside a long
-// statement drops no expired write.
-CoreLimits limits_of_lane(CoreLimits limits) {
-  limits.queue_transactions -= limits.queue_transactions / 2;
-  limits.queue_bytes -= limits.queue_bytes / 2;
-  return limits;
-}
-
-}  // namespace
-
-LaneRuntime::LaneRuntime(const LaneOptions& host, DatabaseId id)
+LaneRuntime::LaneRuntime(const LaneOptions& host, LaneRole& role, DatabaseId id)
     : consensus_(host.consensus),
-      strand_(host.pool, host.timers),
+      role_(role),
+      strand_(role.pace().pool, role.pace().timers, id),
       readers_(*this, host.node.readers()),
       node_({.id = host.node.id(),
              .instance = host.node.instance(),
              .cluster_id = host.node.cluster_id(),
-             .limits = limits_of_lane(host.node.limits()),
+             .limits = host.node.limits(),
              .timing = host.node.timing(),
              .engine_name = host.node.engine_name(),
              .engine_version = host.node.engine_version(),

@@ -6,7 +6,7 @@
 
 #include <mutex>
 
-#include "core/lanes/lane_host.hpp"
+#include "core/lanes/lane_role.hpp"
 #include "core/runtime/strand.hpp"
 #include "core/util/shared_count.hpp"
 
@@ -14,9 +14,10 @@ namespace quorate {
 
 class LaneRuntime final : public Consensus {
  public:
-  LaneRuntime(const LaneOptions& host, DatabaseId id);
+  LaneRuntime(const LaneOptions& host, LaneRole& role, DatabaseId id);
 
   const NodeRuntime& node() const { return node_; }
+  LaneRole& role() const { return role_; }
   // The lane is not destroyed while the result exists.
   SharedCount::Share use() const { return uses_.add(); }
   // [strand] Whether nothing but a timer can call the lane, until it hands out a new use.
@@ -41,7 +42,9 @@ class LaneRuntime final : public Consensus {
    public:
     Readers(const LaneRuntime& lane, Executor& all) : lane_(lane), all_(all) {}
 
-    void post(Task task) override { all_.post(lane_.counted(std::move(task))); }
+    void post(Task task) override {
+      all_.post_for(lane_.node().database(), lane_.counted(std::move(task)));
+    }
     void post_at(std::int64_t when_us, Task task) override {
       all_.post_at(when_us, lane_.counted(std::move(task)));
     }
@@ -72,6 +75,7 @@ class LaneRuntime final : public Consensus {
   }
 
   Consensus& consensus_;
+  LaneRole& role_;
   SharedCount uses_;
   Strand strand_;
   Readers readers_;

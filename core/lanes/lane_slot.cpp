@@ -29,26 +29,29 @@ void LaneSlot::complete(OpenedLane& opened, const LaneHost& host) {
   }
   start.outcomes_from = outcomes_from.value_or(0);
   start.term = std::max(host.opened_in, failed_in);
-  if (host.node.keeps(Rule::keep_outcomes_when_closed)) opened.replica.outcomes = host.outcomes;
+  if (host.node.keeps(Rule::keep_outcomes_when_closed)) opened.replica.outcomes = role->outcomes();
 }
 
-void LaneSlot::note_down(NodeState state, const Error& why, const LaneHost& host) {
+bool LaneSlot::note_down(NodeState state, const Error& why, const LaneHost& host) {
   failed_in = host.consensus.view().leadership.term;
   if (state == NodeState::installing) {
     must_reopen = true;
     is_distrusted = false;
     trusts_content = why.code == ErrorCode::quarantined;
-    return;
+    return false;
   }
   is_distrusted |= state == NodeState::quarantined;
-  // Only damage that is new is repaired at once.
-  const bool is_repeated = std::exchange(failure, why.message) == why.message;
+  // Only damage that is new is repaired at once. The index does not tell, because a reopening may
+  // add an empty entry.
+  const std::pair latest(why.message, lane ? lane->digest().low : 0);
+  const bool is_repeated = std::exchange(failure, latest) == latest;
   const Timing& timing = host.node.timing();
   const Backoff<std::chrono::microseconds> backoff{.first = timing.restart_delay,
                                                    .longest = timing.max_restart_delay};
   delay_us = state == NodeState::quarantined && !is_repeated
                  ? 0
                  : to_us(backoff.after(std::chrono::microseconds(delay_us)));
+  return is_repeated;
 }
 
 }  // namespace quorate

@@ -28,10 +28,14 @@ struct LaneSlot {
   // Tells a lane that is about to be opened what is known from earlier ones.
   void prepare(ReplicaOptions& replica);
   void complete(OpenedLane& opened, const LaneHost& host);
-  // Decides how the next lane is opened, and when.
-  void note_down(NodeState state, const Error& why, const LaneHost& host);
+  // Decides how the next lane is opened, and when. Returns whether the failure is repeated.
+  bool note_down(NodeState state, const Error& why, const LaneHost& host);
 
   Phase phase = Phase::closed;
+  // Null before the first lane.
+  LaneRole* role = nullptr;
+  // Its lane needs no place, and is never asked to close.
+  bool never_closes = false;
   // Set from `opening` to `closing`. The opener and the lane use the runtime.
   std::shared_ptr<LaneRuntime> runtime = {};
   std::unique_ptr<LaneOpener> opener = {};
@@ -60,8 +64,8 @@ struct LaneSlot {
   // See ReplicaOptions.
   bool is_distrusted = false;
   bool trusts_content = false;
-  // Why a lane last failed, and how long the next one waits.
-  std::string failure = {};
+  // Why and with which digest a lane last failed, and how long the next one waits.
+  std::pair<std::string, std::uint64_t> failure = {};
   std::int64_t delay_us = 0;
 };
 

@@ -12,14 +12,15 @@ SpaceForWrites::Room LaneSpace::room_for_batch(ConsistencyMode mode) const {
   const std::uint64_t left = limit - std::min(limit, engine_.size_bytes());
   is_limit_nearest_ = limit != 0 && left < room.growth_bytes;
   if (is_limit_nearest_) room.growth_bytes = left;
+  constexpr std::uint64_t kMinKeptBytes = 4UL * 1024 * 1024;
+  if (limit != 0) room.kept_bytes = std::max(limit, kMinKeptBytes);
   return room;
 }
 
-bool LaneSpace::has_room_for(ConsistencyMode mode, std::size_t entry_bytes,
-                             std::size_t earlier_bytes) const {
-  const bool has_room = disks_.has_room_for(mode, entry_bytes, earlier_bytes);
-  if (!has_room) is_limit_nearest_ = false;
-  return has_room;
+std::optional<SpaceReservation> LaneSpace::reserve(ConsistencyMode mode, EntrySize size) {
+  std::optional<SpaceReservation> reserved = disks_.reserve(mode, size);
+  if (!reserved) is_limit_nearest_ = false;
+  return reserved;
 }
 
 Error LaneSpace::no_room(ConsistencyMode mode) const {

@@ -1,4 +1,4 @@
-// Limits the writes of a database by the disks, as for `main`, and by its own size limit.
+// Limits the writes of a database by the disks, and by its own size limit.
 //
 // Threads: members marked [any] may be called from any thread, the others only on the lane's
 // strand.
@@ -22,12 +22,14 @@ class LaneSpace final : public SpaceForWrites {
   // Under a limit, no batch runs on top of one whose growth is not counted yet.
   bool is_low() const override { return max_bytes_ != 0 || disks_.is_low(); }
   Room room_for_batch(ConsistencyMode mode) const override;
-  bool has_room_for(ConsistencyMode mode, std::size_t entry_bytes,
-                    std::size_t earlier_bytes) const override;
+  std::optional<SpaceReservation> reserve(ConsistencyMode mode, EntrySize size) override;
+  bool waits_for_others() const override { return disks_.waits_for_others(); }
+  bool is_ample() const override { return disks_.is_ample(); }
   Error no_room(ConsistencyMode mode) const override;
   bool writes_wait() const override { return disks_.writes_wait(); }
   bool takes_one_at_a_time() const override { return disks_.takes_one_at_a_time(); }
   void take_one_at_a_time() override { disks_.take_one_at_a_time(); }
+  bool has_size_limit() const override { return max_bytes_ != 0; }
 
  private:
   SpaceKeeper& disks_;

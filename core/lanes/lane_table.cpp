@@ -16,14 +16,38 @@ constexpr std::int64_t kCloseUs = 100'000;
 constexpr std::size_t kMostPlacesFactor = 4;
 constexpr std::int64_t kBlockedQueueUs = 1'000'000;
 
+Error not_running(const NodeId& node) {
+  return database_not_open(node, "Node " + node + " is not running.");
+}
+
 }  // namespace
 
+LaneTable::LaneTable(const LaneHost& host)
+    : host_(host),
+      role_(host, {.pool = host.pool, .timers = host.timers, .sleep_us = Lane::kIdleSweepUs}) {}
+
 LaneTable::~LaneTable() = default;
+
+void LaneTable::adopt(LaneRole& role, OpenedLane opened) {
+  const DatabaseId id = opened.record.info.id;
+  LaneSlot& slot = slots_[id] = {.phase = Phase::open,
+                                 .role = &role,
+                                 .never_closes = true,
+                                 .runtime = std::make_shared<LaneRuntime>(host_, role, id),
+                                 .given = opened.start.applied.index,
+                                 .is_distrusted = opened.replica.repair};
+  running_.insert(id);
+  if (opened.repairs()) note_lack(id, slot, opened.repair_reason);
+  slot.complete(opened, host_);
+  LaneOwner& owner = *this;
+  slot.lane = std::make_unique<Lane>(host_, owner, *slot.runtime, std::move(opened), Position());
+}
 
 // --- using lanes ---
 
 Result<LaneSlot*> LaneTable::slot_of(DatabaseId id) {
   if (const auto found = slots_.find(id); found != slots_.end()) return &found->second;
+  if (!host_.is_active) return fail(not_running(host_.node.id()));
   const Result<DatabaseRecord> record = host_.catalog.find(id);
   if (!record) return fail(record);
   LaneSlot& slot = slots_[id];
@@ -35,7 +59,9 @@ std::optional<Error> LaneTable::refusal_of(DatabaseId id, const LaneSlot& slot,
                                            bool is_client) const {
   const NodeId& node = host_.node.id();
   if (slot.is_dropped) return database_gone();
-  if (is_stopped_) return database_not_open(node, "Node " + node + " is not running.");
+  if (is_stopped_) return not_running(node);
+  if (is_client && slot.role != nullptr && slot.role->stall_watch().is_stalled())
+    return database_not_open(node, "The database of node " + node + " does not respond.");
   const LackingDatabases::Lack* const lack = lacking_.find(id);
   if (lack == nullptr || (!is_client && slot.phase == Phase::open)) return std::nullopt;
   Error error = database_not_open(
@@ -108,7 +134,7 @@ std::optional<OpenLane> LaneTable::find(DatabaseId id, bool is_for_client) {
 std::vector<OpenLane> LaneTable::all_open() const {
   std::vector<OpenLane> all;
   const Lock lock(mutex_);
-  for (const DatabaseId id : placed_) {
+  for (const DatabaseId id : running_) {
     const LaneSlot& slot = slots_.at(id);
     if (slot.phase == Phase::open)
       all.push_back({.lane = slot.lane.get(), .use = slot.runtime->use()});
@@ -118,7 +144,7 @@ std::vector<OpenLane> LaneTable::all_open() const {
 
 void LaneTable::give(Index before, LaneDelivery delivery) {
   const DatabaseId id = delivery.entry.database;
-  const Lock lock(mutex_);
+  Lock lock(mutex_);
   const auto [found, is_new] = slots_.try_emplace(id);
   LaneSlot& slot = found->second;
   if (is_new) slot.given = before;
@@ -129,7 +155,10 @@ void LaneTable::give(Index before, LaneDelivery delivery) {
   touch(slot);
   if (slot.phase == Phase::open) {
     slot.given = delivery.entry.index;
-    return slot.lane->give(std::move(delivery));
+    // The thread that this wakes may take the core, and every request needs the mutex.
+    const OpenLane open{.lane = slot.lane.get(), .use = slot.runtime->use()};
+    lock.unlock();
+    return open->give(std::move(delivery));
   }
   slot.backlog.push_back(std::move(delivery));
   enqueue(id, slot);
@@ -173,6 +202,18 @@ bool LaneTable::lacks(DatabaseId id) const {
   return lacking_.find(id) != nullptr;
 }
 
+bool LaneTable::serves(DatabaseId id) const {
+  const Lock lock(mutex_);
+  const auto found = slots_.find(id);
+  return found == slots_.end() ? host_.catalog.is_known() && host_.is_active && !is_stopped_
+                               : found->second.is_dropped || !refusal_of(id, found->second, true);
+}
+
+std::size_t LaneTable::placed() const {
+  const Lock lock(mutex_);
+  return placed_.size();
+}
+
 bool LaneTable::knows(DatabaseId id) const {
   const Lock lock(mutex_);
   return slots_.contains(id);
@@ -181,7 +222,7 @@ bool LaneTable::knows(DatabaseId id) const {
 LaneShortfall LaneTable::shortfall() const {
   const Lock lock(mutex_);
   if (lacking_.all().empty()) return {};
-  const auto& [id, lack] = *lacking_.all().begin();
+  const auto& [id, lack] = *lacking_.all().rbegin();
   return {.lacking = lacking_.all().size(),
           .new_ones = lacking_.new_ones(),
           .example = id,
@@ -198,12 +239,14 @@ std::optional<std::uint64_t> LaneTable::bytes_of(DatabaseId id) const {
 // --- places ---
 
 void LaneTable::touch(LaneSlot& slot) const {
+  if (slot.never_closes) return;
   slot.used_us = host_.node.now_us();
   if (slot.asked_us && queue_.empty()) ask_to_close(slot, false);
 }
 
 void LaneTable::enqueue(DatabaseId id, LaneSlot& slot) {
-  if (slot.phase != Phase::closed) return;
+  if (slot.phase != Phase::closed || is_stopped_) return;
+  if (slot.never_closes) return open(id, slot);
   if (queue_.empty()) moved_us_ = host_.node.now_us();
   slot.phase = Phase::queued;
   queue_.push_back(id);
@@ -219,7 +262,10 @@ void LaneTable::admit() {
     const DatabaseId id = queue_.front();
     queue_.pop_front();
     moved_us_ = host_.node.now_us();
-    open(id, slots_.at(id));
+    LaneSlot& slot = slots_.at(id);
+    slot.role = &role_;
+    open(id, slot);
+    if (slot.runtime) placed_.insert(id);
   }
   make_places();
 }
@@ -275,19 +321,17 @@ void LaneTable::unblock(std::int64_t now_us) {
   for (const DatabaseId id : queue_) slots_.at(id).drop_backlog();
 }
 
-bool LaneTable::maintain(std::int64_t now_us) {
+void LaneTable::maintain(std::int64_t now_us) {
+  missing_.report_certain();
   Lock lock(mutex_);
-  if (is_stopped_) return false;
+  if (is_stopped_) return;
   close_unused(now_us);
   unblock(now_us);
   while (const auto id = lacking_.take_due(now_us)) enqueue(*id, slots_.at(*id));
   admit();
-  const bool has_work = !queue_.empty() || !visited_.empty() || !lacking_.all().empty() ||
-                        placed_.size() > host_.node.limits().open_databases;
   const std::set<DatabaseId> visited = visited_;
   lock.unlock();
   for (const DatabaseId id : visited) serve_visitors(Lock(mutex_), id);
-  return has_work;
 }
 
 // --- the life of a lane ---
@@ -300,8 +344,8 @@ void LaneTable::open(DatabaseId id, LaneSlot& slot) {
   OpenedLane opened{.record = std::move(*record), .replica = {}};
   opened.replica.part_bytes = host_.part_bytes;
   slot.prepare(opened.replica);
-  placed_.insert(id);
-  slot.runtime = std::make_shared<LaneRuntime>(host_, id);
+  running_.insert(id);
+  slot.runtime = std::make_shared<LaneRuntime>(host_, *slot.role, id);
   slot.opener = std::make_unique<LaneOpener>(
       host_, *slot.runtime, std::move(opened),
       [this, id](Result<OpenedLane> result) { on_opened(id, std::move(result)); });
@@ -327,10 +371,16 @@ void LaneTable::on_opened(DatabaseId id, Result<OpenedLane> opened) {
   slot.complete(*opened, host_);
   LaneRuntime& runtime = *slot.runtime;
   const Position proposed = slot.proposed;
+  const bool may_be_deleted = !slot.never_closes && !opened->start.fits_log;
   lock.unlock();
+  runtime.role().on_opened(*opened);
   if (is_news) {
-    host_.listener.on_lane_down(opened->record.info, NodeState::quarantined,
-                                {.code = ErrorCode::quarantined, .message = opened->repair_reason});
+    Error why{.code = ErrorCode::quarantined, .message = opened->repair_reason};
+    if (may_be_deleted) {
+      missing_.add(id, std::move(why));
+    } else {
+      host_.listener.on_lane_down(opened->record.info, NodeState::quarantined, why);
+    }
   }
   LaneOwner& owner = *this;
   attach(id, std::make_unique<Lane>(host_, owner, runtime, std::move(*opened), proposed));
@@ -374,7 +424,7 @@ bool LaneTable::retire(DatabaseId id, const std::function<bool()>& is_idle) {
   if (lacking_.find(id) != nullptr) return true;
   // Parts of a batch that was given up need not be read back.
   slot.given = slot.lane->stored_index();
-  slot.failure.clear();
+  slot.failure = {};
   slot.delay_us = 0;
   return true;
 }
@@ -384,11 +434,13 @@ void LaneTable::on_down(DatabaseId id, NodeState state, const Error& why) {
   LaneSlot& slot = slots_.at(id);
   slot.phase = Phase::closing;
   if (slot.is_dropped) return;
-  slot.note_down(state, why, host_);
+  const bool is_repeated = slot.note_down(state, why, host_);
+  LaneRole& role = *slot.role;
   if (state != NodeState::installing) note_lack(id, slot, why.message);
   const LackingDatabases::Lack* const lack = lacking_.find(id);
   const bool is_routine = state == NodeState::installing && lack != nullptr && lack->is_new;
   serve_visitors(std::move(lock), id);
+  role.on_down(state, why, is_repeated);
   if (const auto record = host_.catalog.find(id); record && !is_routine)
     host_.listener.on_lane_down(record->info, state, why);
 }
@@ -413,6 +465,7 @@ void LaneTable::finish_closing(DatabaseId id) {
   const std::shared_ptr<LaneRuntime> runtime = std::move(slot.runtime);
   slot.asked_us.reset();
   placed_.erase(id);
+  running_.erase(id);
   if (slot.is_dropped) {
     admit();
     lock.unlock();
@@ -436,7 +489,7 @@ void LaneTable::stop() {
   const std::vector<OpenLane> open = [this] {
     Lock lock(mutex_);
     is_stopped_ = true;
-    for (const DatabaseId id : placed_) slots_.at(id).runtime->stop();
+    for (const DatabaseId id : running_) slots_.at(id).runtime->stop();
     lock.unlock();
     return all_open();
   }();

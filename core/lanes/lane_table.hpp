@@ -10,6 +10,7 @@
 
 #include "core/lanes/lacking_databases.hpp"
 #include "core/lanes/lane_slot.hpp"
+#include "core/lanes/missing_copies.hpp"
 
 namespace quorate {
 
@@ -33,9 +34,12 @@ struct LaneShortfall {
 
 class LaneTable final : private LaneOwner {
  public:
-  explicit LaneTable(const LaneHost& host) : host_(host) {}
+  explicit LaneTable(const LaneHost& host);
   // The executors must have been stopped.
   ~LaneTable() override;
+
+  // Adds a lane that never closes, and whose files are open already. It starts when it is woken.
+  void adopt(LaneRole& role, OpenedLane opened);
 
   // Calls the visitor with the lane, which is opened if necessary. Errors: those of
   // NodeCatalog::find(); node_unavailable, with database_not_open if a retry is likely to help;
@@ -44,6 +48,8 @@ class LaneTable final : private LaneOwner {
   // Returns the lane, if it is open. One that is for a client counts as used, and is running.
   std::optional<OpenLane> find(DatabaseId id, bool is_for_client);
   std::vector<OpenLane> all_open() const;
+  // How many lanes have a place, which CoreLimits::open_databases limits.
+  std::size_t placed() const;
 
   // --- the log; calls come in its order ---
 
@@ -57,14 +63,16 @@ class LaneTable final : private LaneOwner {
   // Has a database checked, and fetched if necessary. No lane may have been opened yet.
   void fetch(DatabaseId id, LackingDatabases::Lack lack);
   bool lacks(DatabaseId id) const;
+  // Whether a client would get its lane, as far as that is known without opening it.
+  bool serves(DatabaseId id) const;
   // Whether it has been asked for this database, and has not finished removing it.
   bool knows(DatabaseId id) const;
   LaneShortfall shortfall() const;
   // Returns the size of a database that has been open; nullopt for any other.
   std::optional<std::uint64_t> bytes_of(DatabaseId id) const;
 
-  // Handles everything that has a deadline. Returns whether any lane is waited for.
-  bool maintain(std::int64_t now_us);
+  // Handles everything that has a deadline.
+  void maintain(std::int64_t now_us);
   // Opens no more lanes, stops those that are open, and fails all visitors.
   void stop();
 
@@ -96,10 +104,13 @@ class LaneTable final : private LaneOwner {
   void serve_visitors(Lock lock, DatabaseId id);
 
   const LaneHost& host_;
+  LaneRole role_;
+  MissingCopies missing_{host_};
   // Guards everything below. Locks of the host's members may be taken under it.
   mutable std::mutex mutex_;
   std::map<DatabaseId, LaneSlot> slots_;
-  // The slots that have a runtime.
+  // The slots that have a runtime, and those of them that take a place.
+  std::set<DatabaseId> running_;
   std::set<DatabaseId> placed_;
   // Those that wait for a place.
   std::deque<DatabaseId> queue_;

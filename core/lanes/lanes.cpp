@@ -7,14 +7,13 @@
 namespace quorate {
 namespace {
 
-// Between two sweeps while something waits, and while nothing does.
-constexpr std::int64_t kAwaitedSweepUs = 25'000;
-constexpr std::int64_t kQuietSweepUs = 200'000;
 // A quarter of ConsensusDriver::Options::delivery_bytes.
 constexpr std::size_t kMostWaitingBytes = 4UL * 1024 * 1024;
 
-std::optional<Catalog> catalog_in(const LanesStart& start) {
-  return start.catalog ? std::optional(start.catalog->catalog) : std::nullopt;
+Catalog catalog_in(const LanesStart& start) {
+  Catalog catalog = start.catalog ? start.catalog->catalog : Catalog();
+  catalog.set_cluster(start.cluster);
+  return catalog;
 }
 
 // Whether a closed database is opened for this message. Any other is of use only to an open lane.
@@ -27,23 +26,24 @@ bool is_worth_opening(const MessageBody& body) {
 
 }  // namespace
 
-Lanes::Lanes(const LaneOptions& options, LanesStart start, bool is_active)
-    : is_active_(is_active),
-      main_start_(start.main.index),
+Lanes::Lanes(const LaneOptions& options, LanesStart start, OpenedLane main)
+    : main_start_(start.main.index),
       has_databases_(start.has_databases),
-      last_of_main_(start.main.index),
       taken_(start.delivered),
-      catalog_(options.node, catalog_in(start)),
-      checkpoints_(options.node, options.store, options.pool,
-                   catalog_in(start).value_or(Catalog())),
+      catalog_(options.node, options.accounts, catalog_in(start), start.catalog.has_value()),
+      checkpoints_(options.node, options.store, options.pool, catalog_),
       delivered_(options.node, start.delivered),
-      host_{options, catalog_, checkpoints_, delivered_, news_, start.term},
+      host_{options, catalog_, checkpoints_, delivered_, news_, start.term, start.is_active},
+      anchor_(host_),
       table_(host_),
       changes_(host_),
       transfer_(host_, std::move(start.former)),
       comparisons_(host_, table_) {
-  if (!is_active_) table_.stop();
+  catalog_.set_last_of_main(start.main);
+  main.record = catalog_.find(kMainDatabase).value();
+  table_.adopt(anchor_, std::move(main));
   if (start.catalog) fetch_lacking(*start.catalog);
+  if (start.cluster.membership.has_state && !start.is_state_stored) checkpoints_.hurry();
 }
 
 // An idle database may not be opened for a long time, and its other copies could go meanwhile.
@@ -60,8 +60,8 @@ void Lanes::fetch_lacking(const StoredCatalog& stored) {
 }
 
 void Lanes::start() {
-  host_.timers.post([this] { sweep(); });
-  if (is_active_ && has_databases_) host_.pool.post([this] { remove_dropped_files(); });
+  for (const OpenLane& lane : table_.all_open()) lane->wake();
+  if (host_.is_active && has_databases_) host_.pool.post([this] { remove_dropped_files(); });
 }
 
 void Lanes::stop() {
@@ -86,71 +86,77 @@ DatabasePage Lanes::page(const DatabaseFilter& filter) const {
   for (DatabaseInfo& database : page.databases) {
     const std::optional<std::uint64_t> bytes = table_.bytes_of(database.id);
     database.bytes = bytes ? *bytes : host_.store.bytes(database.id);
+    database.disk_bytes = host_.store.disk_bytes(database.id);
   }
+  page.main_bytes = table_.bytes_of(kMainDatabase).value_or(0);
+  page.main_disk_bytes = host_.store.disk_bytes(kMainDatabase);
   return page;
 }
 
 // --- the log ---
 
-void Lanes::take(std::vector<Entry>& entries, const std::map<NodeId, Index>& matches) {
-  for (Entry& entry : entries) {
-    if (is_stopped_) break;
-    entry.database == kMainDatabase ? take_of_main(entry) : take_of_other(entry, matches);
+void Lanes::take(const std::vector<Entry>& entries, const std::map<NodeId, Index>& matches) {
+  for (const Entry& entry : entries) {
+    if (is_stopped_) return;
+    const auto before =
+        entry.database == kMainDatabase ? take_of_main(entry) : take_of_other(entry);
     taken_ = entry.position();
+    if (!before) continue;
+    // Delivery stops at a limit, which a database that is slow must not reach for all the others.
+    const bool keeps_payload =
+        waiting_bytes_.sum() < std::min(kMostWaitingBytes, host_.node.limits().flush_bytes);
+    LaneDelivery delivery{
+        .entry = entry,
+        .matches = matches,
+        .bytes = unapplied_bytes_.add(entry.bytes()),
+        .memory = waiting_bytes_.add(keeps_payload ? entry.bytes() : sizeof(Entry))};
+    if (!keeps_payload) delivery.entry.payload.reset();
+    table_.give(*before, std::move(delivery));
   }
-  std::erase_if(entries, [this](const Entry& entry) {
-    return entry.database != kMainDatabase || entry.index <= main_start_;
-  });
   if (is_stopped_) return;
   delivered_.advance(taken_);
-  if (has_databases_) checkpoint_if_due();
+  checkpoint_if_due();
 }
 
-void Lanes::take_of_main(const Entry& entry) {
-  if (entry.index > main_start_) {
-    last_of_main_ = entry.index;
-    if (entry.kind == EntryKind::mode || entry.kind == EntryKind::membership ||
-        entry.kind == EntryKind::accounts)
-      delivered_.hold_at(taken_);
+std::optional<Index> Lanes::take_of_main(const Entry& entry) {
+  const Result<bool> is_news = catalog_.follow(entry);
+  if (!is_news) {
+    host_.listener.on_node_down(NodeState::failed, is_news.error());
+    return std::nullopt;
   }
-  if (!has_databases_) {
-    if (entry.kind != EntryKind::membership) return;
-    if (!parse_membership(*entry.payload).value_or(Membership()).has_databases) return;
+  if (*is_news) host_.listener.on_cluster_change();
+  if (*is_news && !has_databases_ && catalog_.cluster()->membership.has_databases) {
     catalog_.begin_at(taken_);
     checkpoints_.begin_at(taken_);
     has_databases_ = true;
   }
-  if (!catalog_.is_known() || entry.index <= catalog_.index()) return;
-  checkpoints_.note(entry, false, 0);
-  [[maybe_unused]] const Result<void> moved = catalog_.apply(entry);
+  if (has_databases_ && catalog_.is_known() && entry.index > catalog_.index()) {
+    checkpoints_.note(entry, false, 0);
+    [[maybe_unused]] const Result<void> moved = catalog_.apply(entry);
+  }
+  if (entry.index <= main_start_) return std::nullopt;
+  const Index before = catalog_.last_of(entry.database);
+  if (!is_unfinished_part(entry)) catalog_.set_last_of_main(entry.position());
+  return before;
 }
 
-void Lanes::take_of_other(Entry& entry, const std::map<NodeId, Index>& matches) {
-  if (!catalog_.is_known() || entry.index <= catalog_.index()) return;
+std::optional<Index> Lanes::take_of_other(const Entry& entry) {
+  if (!catalog_.is_known() || entry.index <= catalog_.index()) return std::nullopt;
   const Index before = entry.kind == EntryKind::catalog ? 0 : catalog_.last_of(entry.database);
   // An entry that follows the deletion of its database has no effect.
   checkpoints_.note(entry, before != 0, host_.node.now_us());
-  if (entry.kind == EntryKind::catalog) return change_catalog(entry);
-  [[maybe_unused]] const Result<void> moved = catalog_.apply(entry);
-  if (before == 0) return;
-  // Delivery stops at a limit, which a database that is slow must not reach for all the others.
-  const bool keeps_payload =
-      waiting_bytes_.sum() < std::min(kMostWaitingBytes, host_.node.limits().flush_bytes);
-  LaneDelivery delivery{
-      .entry = entry,
-      .matches = matches,
-      .bytes = unapplied_bytes_.add(entry.bytes()),
-      .memory = waiting_bytes_.add(keeps_payload ? entry.bytes() : sizeof(Entry))};
-  if (!keeps_payload) delivery.entry.payload.reset();
-  table_.give(before, std::move(delivery));
+  if (entry.kind == EntryKind::catalog) {
+    change_catalog(entry);
+  } else {
+    [[maybe_unused]] const Result<void> moved = catalog_.apply(entry);
+  }
+  return before == 0 ? std::nullopt : std::optional(before);
 }
 
 void Lanes::change_catalog(const Entry& entry) {
   const DatabaseId id = entry.database;
-  if (const auto change = decode_catalog_change(*entry.payload); !change) {
-    stop();
-    return host_.listener.on_catalog_down(NodeState::failed, change.error());
-  }
+  if (const auto change = decode_catalog_change(*entry.payload); !change)
+    return host_.listener.on_node_down(NodeState::failed, change.error());
   const bool has_existed = catalog_.last_of(id) != 0;
   Result<void> result = catalog_.apply(entry);
   if (const auto record = catalog_.find(id)) {
@@ -164,30 +170,33 @@ void Lanes::change_catalog(const Entry& entry) {
 
 // A fetched catalog is ahead of the databases, so witnesses must keep what these still lack.
 Index Lanes::durable() const {
-  if (has_databases_ && is_fetching()) return 0;
-  return has_databases_ ? checkpoints_.index() : std::numeric_limits<Index>::max();
+  const Index anchored = anchor_.status().durable;
+  if (!has_databases_) return anchored;
+  return is_fetching() ? 0 : std::min(anchored, checkpoints_.index());
 }
 
 // While a database is lacking, the log may be the only place that has its latest changes.
 void Lanes::checkpoint_if_due() {
   const std::int64_t now = host_.node.now_us();
-  if (!is_active_ || !has_databases_ || !checkpoints_.is_due(now) || lacks_since_us()) return;
+  if (!host_.is_active || !has_databases_ || !checkpoints_.is_due(now) || lacks_since_us()) return;
   for (const auto& [id, through] : checkpoints_.begin()) table_.flush(id, through);
 }
 
-void Lanes::sweep() {
+void Lanes::maintain(std::int64_t now_us, bool is_disk_full) {
   if (is_stopped_) return;
-  const std::int64_t now = host_.node.now_us();
-  bool is_awaited = delivered_.expire(now);
-  is_awaited |= table_.maintain(now);
-  if (is_active_) transfer_.maintain(now);
+  delivered_.expire(now_us, is_disk_full);
+  table_.maintain(now_us);
+  if (!host_.is_active || !has_databases_) return;
+  anchor_.pass_others();
+  transfer_.maintain(now_us);
   checkpoint_if_due();
-  const Leadership leadership = host_.consensus.view().leadership;
-  if (is_active_ && has_databases_ && leadership.role == Role::leader) {
-    changes_.discard_abandoned(leadership.term, now);
-    is_awaited |= comparisons_.maintain(now);
-  }
-  host_.timers.post_at(now + (is_awaited ? kAwaitedSweepUs : kQuietSweepUs), [this] { sweep(); });
+  if (!host_.cluster.leads) return;
+  changes_.discard_abandoned(host_.cluster.leadership.term, now_us, [this](DatabaseId id) {
+    const auto lane = table_.find(id, false);
+    return lane && ((*lane)->busy_until_us() ||
+                    (!table_.lacks(id) && (*lane)->applied_index() < catalog_.last_of(id)));
+  });
+  comparisons_.maintain(now_us);
 }
 
 // --- the cluster ---
@@ -196,14 +205,6 @@ void Lanes::on_leadership(Leadership leadership, Index leader_commit) {
   news_.set_leadership(std::move(leadership), leader_commit, host_.node.now_us());
   changes_.on_leadership_change();
   for (const OpenLane& lane : table_.all_open()) lane->wake();
-}
-
-void Lanes::on_cluster_change() {
-  if (!has_databases_) return;
-  news_.set_members(host_.cluster);
-  const ConsistencyMode mode = host_.cluster.mode;
-  if (std::exchange(told_mode_, mode) == mode) return;
-  for (const OpenLane& lane : table_.all_open()) lane->set_mode(mode);
 }
 
 std::optional<std::int64_t> Lanes::busy_until_us() const {
@@ -219,11 +220,14 @@ void Lanes::on_unreachable(const NodeId& node) const {
 void Lanes::receive(Message message) {
   if (is_stopped_) return;
   if (const auto* request = std::get_if<CatalogRequest>(&message.body)) {
-    if (has_databases_) transfer_.handle(message.from, *request);
+    // Otherwise the state may be that of a `main` that is not trusted.
+    const bool is_sound = host_.is_active || !catalog_.cluster()->membership.has_state;
+    if (has_databases_ && is_sound) transfer_.handle(message.from, *request);
   } else if (auto* copy = std::get_if<CatalogCopy>(&message.body)) {
     transfer_.handle(std::move(*copy));
   } else if (const auto* prepare = std::get_if<PrepareRequest>(&message.body);
-             prepare != nullptr && catalog_.last_of(message.database) == 0) {
+             prepare != nullptr && !table_.knows(message.database) &&
+             catalog_.last_of(message.database) == 0) {
     // The entry that creates the database may be just behind.
     const Index base = prepare->base;
     delivered_.when_reached(
@@ -303,18 +307,16 @@ void Lanes::submit(Submission&& submission) {
 
 std::optional<std::int64_t> Lanes::lacks_since_us() const {
   if (!catalog_.is_known()) return 0;
-  if (!has_databases_) return std::nullopt;
   const LaneShortfall shortfall = table_.shortfall();
   return shortfall.lacking == 0 ? std::nullopt : std::optional(shortfall.lack.since_us);
 }
 
 std::string Lanes::detail() const {
-  if (!catalog_.is_known()) {
-    return "It lacks the catalog of databases, and fetches it from another node. If none has it, "
-           "restore a backup.";
-  }
-  const LaneShortfall shortfall = has_databases_ ? table_.shortfall() : LaneShortfall();
-  if (shortfall.lacking == 0) return {};
+  if (!catalog_.is_known())
+    return "It lacks the catalog of databases, and fetches it from another node.";
+  const LaneShortfall shortfall = table_.shortfall();
+  // The anchor explains itself.
+  if (shortfall.lacking <= (table_.lacks(kMainDatabase) ? 1U : 0U)) return {};
   if (shortfall.new_ones > 1) return "It fetches databases from other nodes.";
   // Everybody who may see the status sees this, and /readyz needs no login. So it has neither
   // the name nor the cause, which can quote the database's content.

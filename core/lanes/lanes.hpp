@@ -1,5 +1,5 @@
-// A node's databases other than `main`. It takes the committed log, keeps the catalog, and passes
-// entries, messages and writes on to the lanes. None of this waits for the writer thread of `main`.
+// A node's databases. It takes the committed log, keeps the catalog, and passes entries, messages
+// and writes on to the lanes. None of this waits for any of them.
 //
 // Threads: members marked [consensus] are called on that thread, the others on any. None blocks,
 // unless it says so.
@@ -12,24 +12,30 @@
 #include "core/lanes/comparison_walk.hpp"
 #include "core/lanes/lane_table.hpp"
 #include "core/lanes/lanes_opening.hpp"
+#include "core/lanes/log_anchor.hpp"
 
 namespace quorate {
 
 class Lanes {
  public:
-  // Without `is_active`, no entries are delivered, and no database is opened.
-  Lanes(const LaneOptions& options, LanesStart start, bool is_active);
+  Lanes(const LaneOptions& options, LanesStart start, OpenedLane main);
 
   void start();
   // Starts no more work. Then stop the executors, then destroy this object.
   void stop();
+  // [control thread] Handles everything that has a deadline.
+  void maintain(std::int64_t now_us, bool is_disk_full);
 
-  // See Membership::has_databases. Until then, everything here is idle.
+  // See Membership::has_databases.
   bool has_databases() const { return has_databases_; }
   const NodeCatalog& catalog() const { return catalog_; }
   CatalogChanges& changes() { return changes_; }
   CatalogCheckpoints& checkpoints() { return checkpoints_; }
   DeliveredLog& delivered() { return delivered_; }
+  const DeliveredLog& delivered() const { return delivered_; }
+  LogAnchor& anchor() { return anchor_; }
+  const LogAnchor& anchor() const { return anchor_; }
+  ClusterNews& news() { return news_; }
   LaneTable& table() { return table_; }
   const LaneTable& table() const { return table_; }
 
@@ -38,10 +44,8 @@ class Lanes {
 
   // --- the log ---
 
-  // [consensus] Takes committed entries, and leaves those in `entries` that `main` has to apply.
-  void take(std::vector<Entry>& entries, const std::map<NodeId, Index>& matches);
-  // The last of those. It is set before the log counts as delivered up to it.
-  Index last_of_main() const { return last_of_main_; }
+  // [consensus] Takes committed entries.
+  void take(const std::vector<Entry>& entries, const std::map<NodeId, Index>& matches);
   // The size of the entries that lanes have yet to apply.
   std::size_t unapplied_bytes() const { return unapplied_bytes_.sum(); }
   // How much memory they take.
@@ -53,10 +57,6 @@ class Lanes {
 
   // [consensus]
   void on_leadership(Leadership leadership, Index leader_commit);
-  // [writer thread] Passes the mode, members and reports on to the lanes.
-  void on_cluster_change();
-  // See MemberChanges::holds_writes().
-  void hold_writes(bool holds) { news_.holds_writes = holds; }
   // See WriteScheduler::busy_until_us().
   std::optional<std::int64_t> busy_until_us() const;
   void on_unreachable(const NodeId& node) const;
@@ -68,8 +68,7 @@ class Lanes {
 
   // --- health ---
 
-  // Whether this node can read the database, as far as it knows.
-  bool serves(DatabaseId id) const { return catalog_.is_known() && !table_.lacks(id); }
+  bool is_delivering() const { return host_.is_active && !is_stopped_; }
   // Whether it lacks the catalog, or databases that came with it.
   bool is_fetching() const { return !catalog_.is_known() || table_.shortfall().new_ones != 0; }
   // Since when it lacks the catalog or some database; nullopt if it has all.
@@ -79,24 +78,20 @@ class Lanes {
 
  private:
   void fetch_lacking(const StoredCatalog& stored);
-  void take_of_main(const Entry& entry);
-  void take_of_other(Entry& entry, const std::map<NodeId, Index>& matches);
+  // These return the last entry of its database before this one, or nullopt if no lane needs it.
+  std::optional<Index> take_of_main(const Entry& entry);
+  std::optional<Index> take_of_other(const Entry& entry);
   void change_catalog(const Entry& entry);
   void checkpoint_if_due();
-  void sweep();
   void remove_dropped_files() const;
   void refuse(const Message& message, const Error& why) const;
   void pass_to_lane(Message message);
 
-  const bool is_active_;
   const Index main_start_;
   std::atomic<bool> has_databases_;
-  std::atomic<Index> last_of_main_;
   std::atomic<bool> is_stopped_ = false;
   // [consensus] The last entry that take() has had.
   Position taken_;
-  // [writer thread] The mode that the open lanes have been told.
-  std::optional<ConsistencyMode> told_mode_;
   SharedCount unapplied_bytes_;
   SharedCount waiting_bytes_;
   NodeCatalog catalog_;
@@ -104,6 +99,7 @@ class Lanes {
   DeliveredLog delivered_;
   ClusterNews news_;
   const LaneHost host_;
+  LogAnchor anchor_;
   LaneTable table_;
   CatalogChanges changes_;
   CatalogTransfer transfer_;

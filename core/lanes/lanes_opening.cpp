@@ -1,5 +1,6 @@
 #include "core/lanes/lanes_opening.hpp"
 
+#include "core/legacy/state_in_main.hpp"
 #include "core/storage/file.hpp"
 
 namespace quorate {
@@ -22,7 +23,7 @@ Result<std::optional<StoredCatalog>> read_own_catalog(DatabaseStore& store, cons
 }  // namespace
 
 Result<LanesStart> load_lanes(DatabaseStore& store, const StoredLog& log, const ClusterMeta& main,
-                              Position applied, std::optional<Rule> broken) {
+                              Position applied, bool trusts_main, std::optional<Rule> broken) {
   auto stored = read_own_catalog(store, log, main.cluster_id);
   if (!stored) return fail(stored);
   LanesStart start{.has_databases = stored->has_value() || main.membership.has_databases ||
@@ -33,13 +34,20 @@ Result<LanesStart> load_lanes(DatabaseStore& store, const StoredLog& log, const 
   if (*stored && ((*stored)->catalog.position().index >= log.base.index ||
                   broken == Rule::notice_older_catalog)) {
     start.catalog = std::move(*stored);
-  } else if (!log.membership.has_databases) {
-    // The log still has the upgrade, and so every entry of the other databases.
+  } else if (has_whole_catalog(log.base, log.membership)) {
     start.catalog.emplace().catalog = Catalog(start.has_databases ? log.base : applied);
   } else {
     start.former = std::move(*stored);
-    return start;
   }
+  start.is_state_stored = start.catalog && start.catalog->catalog.knows_cluster();
+  start.is_active = trusts_main || start.is_state_stored;
+  Catalog state;
+  if (start.is_state_stored) state.set_cluster(start.catalog->catalog.cluster());
+  if (trusts_main || !start.is_state_stored) {
+    if (auto adopted = adopt_state_of_main(state, main); !adopted) return fail(adopted);
+  }
+  start.cluster = state.cluster();
+  if (!start.catalog) return start;
   const Position position = start.catalog->catalog.position();
   if (position.index < applied.index) start.delivered = std::max(position, log.base);
   return start;

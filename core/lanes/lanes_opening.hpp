@@ -24,11 +24,16 @@ struct LanesStart {
   std::optional<StoredCatalog> catalog = {};
   // Then the one that has become too old for the log, if there is one.
   std::optional<StoredCatalog> former = {};
+  ClusterRecord cluster = {};
+  // `catalog` was stored with its ClusterRecord, so the node does not depend on `main`.
+  bool is_state_stored = false;
+  // The cluster's state is known. Otherwise, nothing is delivered, and only `main` is opened.
+  bool is_active = true;
 };
 
 // `main` is the meta of that database, and `applied` where it resumes. A catalog that is damaged or
-// of another log counts as lost. Blocks. Errors: io_error.
+// of another log counts as lost. Blocks. Errors: io_error, corrupt.
 Result<LanesStart> load_lanes(DatabaseStore& store, const StoredLog& log, const ClusterMeta& main,
-                              Position applied, std::optional<Rule> broken);
+                              Position applied, bool trusts_main, std::optional<Rule> broken);
 
 }  // namespace quorate

@@ -1,12 +1,55 @@
 #include "core/lanes/node_catalog.hpp"
 
+#include <utility>
+
 #include "core/util/error_reason.hpp"
 
 namespace quorate {
 
+NodeCatalog::NodeCatalog(const NodeRuntime& node, NodeAccounts& accounts, Catalog catalog,
+                         bool is_known)
+    : node_(node),
+      accounts_(accounts),
+      is_known_(is_known),
+      catalog_(std::move(catalog)),
+      changed_index_(catalog_.position().index) {
+  publish();
+}
+
+std::shared_ptr<const ClusterRecord> NodeCatalog::cluster() const {
+  const std::lock_guard lock(mutex_);
+  return cluster_;
+}
+
+std::shared_ptr<const ClusterSettings> NodeCatalog::settings() const {
+  const std::lock_guard lock(mutex_);
+  return {cluster_, &cluster_->settings};
+}
+
+// The spare copy may lack the first user, or still have one who was removed.
+void NodeCatalog::publish() {
+  cluster_ = std::make_shared<const ClusterRecord>(catalog_.cluster());
+  std::shared_ptr<const Accounts> accounts(cluster_, &cluster_->accounts);
+  const bool has_state = cluster_->membership.has_state;
+  if (has_state && !is_known_ && node_.keeps(Rule::accounts_need_catalog)) accounts.reset();
+  accounts_.set(std::move(accounts),
+                has_state ? std::optional(cluster_->accounts_in_main) : std::nullopt);
+}
+
+Result<bool> NodeCatalog::follow(const Entry& entry) {
+  if (entry.kind == EntryKind::batch) return false;
+  const std::lock_guard lock(mutex_);
+  if (!cluster_->is_changed_by(entry)) return false;
+  ClusterRecord next = *cluster_;
+  if (auto followed = next.follow(entry); !followed) return fail(followed);
+  catalog_.set_cluster(std::move(next));
+  publish();
+  return true;
+}
+
 Result<DatabaseRecord> NodeCatalog::find(DatabaseId id) const {
   const std::lock_guard lock(mutex_);
-  if (const DatabaseRecord* record = catalog_.find(id)) return *record;
+  if (const DatabaseRecord* record = record_of(id)) return *record;
   if (catalog_.was_dropped(id)) return fail(database_gone());
   const char* lacks =
       is_known_ ? "does not have this database yet." : "lacks the catalog of databases.";
@@ -15,7 +58,7 @@ Result<DatabaseRecord> NodeCatalog::find(DatabaseId id) const {
 
 Index NodeCatalog::last_of(DatabaseId id) const {
   const std::lock_guard lock(mutex_);
-  const DatabaseRecord* record = catalog_.find(id);
+  const DatabaseRecord* record = record_of(id);
   return record == nullptr ? 0 : record->last.index;
 }
 
@@ -28,13 +71,24 @@ bool NodeCatalog::allows(DatabaseId id, Position stored) const {
 
 Result<void> NodeCatalog::apply(const Entry& entry) {
   const std::lock_guard lock(mutex_);
-  if (entry.kind == EntryKind::catalog) changed_index_ = entry.index;
-  return catalog_.apply(entry);
+  Result<void> applied = catalog_.apply(entry);
+  if (entry.database == kClusterEntry) {
+    publish();
+  } else if (entry.kind == EntryKind::catalog) {
+    changed_index_ = entry.index;
+  }
+  return applied;
+}
+
+void NodeCatalog::set_last_of_main(Position last) {
+  const std::lock_guard lock(mutex_);
+  main_.last = last;
 }
 
 void NodeCatalog::begin_at(Position position) {
   const std::lock_guard lock(mutex_);
   catalog_ = Catalog(position);
+  catalog_.set_cluster(*cluster_);
 }
 
 Error database_not_open(const NodeId& node, std::string message) {

@@ -4,23 +4,25 @@
 #pragma once
 
 #include <atomic>
+#include <memory>
 #include <mutex>
-#include <optional>
 
 #include "core/catalog/catalog.hpp"
+#include "core/host/node_accounts.hpp"
 #include "core/host/node_runtime.hpp"
 
 namespace quorate {
 
 class NodeCatalog {
  public:
-  // nullopt: the node lacks its catalog, and has to fetch it.
-  NodeCatalog(const NodeRuntime& node, std::optional<Catalog> catalog)
-      : node_(node),
-        is_known_(catalog.has_value()),
-        catalog_(std::move(catalog).value_or(Catalog())),
-        changed_index_(catalog_.position().index) {}
+  // Without `is_known`, the node has to fetch its catalog, and this one has only what `main` knows
+  // of the cluster. Keeps `accounts` up to date.
+  NodeCatalog(const NodeRuntime& node, NodeAccounts& accounts, Catalog catalog, bool is_known);
 
+  // Never null. Logins must go by accounts(), because these accounts may be a spare copy.
+  std::shared_ptr<const ClusterRecord> cluster() const;
+  std::shared_ptr<const ClusterSettings> settings() const;
+  const NodeAccounts& accounts() const { return accounts_; }
   bool is_known() const { return is_known_; }
   // Returns what `use` makes of the catalog, which is empty unless it is known. Holds a lock.
   template <typename Use>
@@ -41,17 +43,32 @@ class NodeCatalog {
   // Whether a replica at this position may be of this log. One that is beyond the catalog may.
   bool allows(DatabaseId id, Position stored) const;
 
+  // Takes each entry of `main` before apply() does, also if the catalog is unknown or beyond it.
+  // Returns whether cluster() has changed. Error: corrupt.
+  Result<bool> follow(const Entry& entry);
+  // `main` has no stored record, because the log reaches back to where it is durable.
+  void set_last_of_main(Position last);
   // See Catalog::apply().
   Result<void> apply(const Entry& entry);
   // The log has had no entries of other databases up to here.
   void begin_at(Position position);
 
  private:
+  // These require the mutex.
+  const DatabaseRecord* record_of(DatabaseId id) const {
+    return id == kMainDatabase ? &main_ : catalog_.find(id);
+  }
+  void publish();
+
   const NodeRuntime& node_;
+  NodeAccounts& accounts_;
   const bool is_known_;
   mutable std::mutex mutex_;
   // Guarded by mutex_.
   Catalog catalog_;
+  DatabaseRecord main_{.info = {.name = std::string(kMainName)}, .created = {}, .last = {}};
+  // Guarded by mutex_.
+  std::shared_ptr<const ClusterRecord> cluster_;
   // Written under mutex_.
   std::atomic<Index> changed_index_;
 };

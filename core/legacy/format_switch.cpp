@@ -54,11 +54,8 @@ bool FormatSwitch::must_wait(const Submission& submission) const {
           submission.kind == EntryKind::accounts);
 }
 
-void FormatSwitch::note_committed(const std::vector<Entry>& entries) {
-  if (!has_rows_) return;
-  for (const Entry& entry : entries) {
-    if (entry.kind == EntryKind::batch) last_write_ = entry.index;
-  }
+void FormatSwitch::note_committed(const Entry& entry) {
+  if (entry.kind == EntryKind::batch) last_write_ = std::max(last_write_, entry.index);
 }
 
 void FormatSwitch::start_over() {
@@ -81,7 +78,7 @@ void FormatSwitch::maintain() {
     say("");
     return is_blocked_ ? waiting_.give_back() : waiting_.release();
   }
-  if (!options_.keeps_format) lead();
+  lead();
   waiting_.expire(reason_);
 }
 

@@ -12,7 +12,6 @@
 #include <atomic>
 #include <functional>
 #include <string>
-#include <vector>
 
 #include "core/host/cluster_state.hpp"
 #include "core/host/node_health.hpp"
@@ -29,8 +28,6 @@ class FormatSwitch {
   struct Options {
     // Every member runs in this process, and so the same release.
     bool hosts_all_members = false;
-    // See ClusterConfig::keeps_format.
-    bool keeps_format = false;
     // Size of the changes that one log entry holds, approximately.
     std::size_t part_bytes = 0;
     // Transfers leadership to a node that has caught up, if there is one.
@@ -50,7 +47,7 @@ class FormatSwitch {
   // [any] Whether this node knows that writes wait for the switch.
   bool stops_writes() const { return has_rows_ && (cluster_.leads || options_.hosts_all_members); }
 
-  void note_committed(const std::vector<Entry>& entries);
+  void note_committed(const Entry& entry);
   // Ends the attempt, and hands back what waits. For a new leadership, and a node that stops.
   void start_over();
   // Takes the next step, if there is one.

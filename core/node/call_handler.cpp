@@ -1,168 +1,48 @@
 #include "core/node/call_handler.hpp"
 
-#include <algorithm>
 #include <utility>
 
 #include "core/node/call_answers.hpp"
 #include "core/node/cluster_view.hpp"
+#include "core/util/error_reason.hpp"
 
 namespace quorate {
 namespace {
 
-bool is_for_admins(const CallBody& call) {
-  return std::holds_alternative<ModeCall>(call) || std::holds_alternative<VerifyCall>(call) ||
-         std::holds_alternative<TransferCall>(call) || std::holds_alternative<MemberCall>(call) ||
-         std::holds_alternative<RestoreCall>(call) || std::holds_alternative<AccountsCall>(call);
+bool is_about_one_database(const CallBody& call) {
+  return std::holds_alternative<OutcomeCall>(call) || std::holds_alternative<VerifyCall>(call) ||
+         std::holds_alternative<RestoreCall>(call);
+}
+
+void serve_in_lane(Lane& lane, CallBody call, std::int64_t deadline_us, CallAnswer done) {
+  if (auto* outcome = std::get_if<OutcomeCall>(&call))
+    return lane.find_key(std::move(outcome->key), std::move(done));
+  if (std::holds_alternative<VerifyCall>(call))
+    return lane.verify(deadline_us, answer_with<VerifyReport>(std::move(done)));
+  Submission submission{.deadline_us = deadline_us, .done = answer_with_index(std::move(done))};
+  if (auto* restore = std::get_if<RestoreCall>(&call)) {
+    submission.kind = EntryKind::restore;
+    submission.restore = std::move(restore->record);
+  } else if (const auto* mode = std::get_if<ModeCall>(&call)) {
+    submission.kind = EntryKind::mode;
+    submission.payload = std::make_shared<const std::string>(encode_mode(mode->mode));
+  } else if (auto* change = std::get_if<MemberCall>(&call)) {
+    submission.kind = EntryKind::membership;
+    submission.change = std::move(*change);
+  } else {
+    return submission.done(fail(ErrorCode::malformed_request, "No database serves this call."));
+  }
+  lane.submit(std::move(submission));
 }
 
 }  // namespace
 
-CallHandler::CallHandler(const NodeRuntime& node, const ClusterState& cluster,
-                         const NodeAccounts& accounts, ConsensusDriver& driver, WriteRouter& router,
-                         NodeObserver& observer, const ViewPublisher& publisher,
-                         MembershipManager& membership, Replica& replica, NodeReads& reads,
-                         DatabaseCalls& databases, Transport& transport)
-    : node_(node),
-      cluster_(cluster),
-      accounts_(accounts),
-      driver_(driver),
-      router_(router),
-      observer_(observer),
-      publisher_(publisher),
-      membership_(membership),
-      replica_(replica),
-      reads_(reads),
-      databases_(databases),
-      outbox_(std::make_shared<Outbox>(transport, observer, node.id(), node.instance())) {}
-
-void CallHandler::serve(Call request, Answer done) {
-  if (DatabaseCalls::takes(request))
-    return databases_.serve({}, std::move(request), std::move(done));
-  node_.writer().post([this, call = std::move(request.body), context = std::move(request.context),
-                       deadline_us = node_.now_us() + request.timeout_us,
-                       done = std::move(done)]() mutable {
-    if (node_.is_stopped() || !cluster_.leads) return done(fail(not_leader(node_.id())));
-    serve_if_permitted(std::move(call), std::move(context), deadline_us, std::move(done));
-  });
-}
-
-bool CallHandler::serve_at_once(const NodeId& from, Call& call) {
-  if (std::holds_alternative<ReadIndexCall>(call.body)) {
-    serve_read_index(replier(outbox_, from, call, node_.now_us()));
-    return true;
-  }
-  if (DatabaseCalls::takes(call)) {
-    Answer reply = replier(outbox_, from, call, node_.now_us());
-    databases_.serve(from, std::move(call), std::move(reply));
-    return true;
-  }
-  if (!cluster_.leads) return false;
-  const std::int64_t deadline_us = node_.now_us() + call.timeout_us;
-  if (const auto* known = std::get_if<KnownAccountsCall>(&call.body)) {
-    tell_accounts(*known, deadline_us, replier(outbox_, from, call, node_.now_us()));
-    return true;
-  }
-  if (std::holds_alternative<StatusCall>(call.body)) {
-    replier(outbox_, from, call,
-            node_.now_us())(status_of(publisher_.view(), node_.id(), node_.timing()));
-    return true;
-  }
-  auto* read = std::get_if<QueryCall>(&call.body);
-  if (read == nullptr) return false;
-  serve_query(std::move(*read), deadline_us, replier(outbox_, from, call, node_.now_us()));
-  return true;
-}
-
-void CallHandler::handle(const NodeId& from, Call& call) {
-  Answer reply = replier(outbox_, from, call, node_.now_us());
-  const std::int64_t deadline_us = node_.now_us() + call.timeout_us;
-  if (auto* change = std::get_if<MemberCall>(&call.body); change != nullptr && call.term == 0) {
-    return observer_.on_member_call(std::move(*change), deadline_us, std::move(reply));
-  }
-  if (!cluster_.leads || (call.term != 0 && cluster_.leadership.term != call.term)) {
-    if (const auto* write = std::get_if<WriteCall>(&call.body))
-      return answer_with<WriteReceipt>(std::move(reply))(
-          replica_.outcome_of_copies(*write, call.term));
-    return reply(fail(not_leader(node_.id())));
-  }
-  if (auto* write = std::get_if<WriteCall>(&call.body))
-    return serve_write(from, std::move(*write), std::move(call.context), deadline_us,
-                       std::move(reply));
-  serve_if_permitted(std::move(call.body), std::move(call.context), deadline_us, std::move(reply));
-}
-
-void CallHandler::serve_if_permitted(CallBody call, RequestContext context,
-                                     std::int64_t deadline_us, Answer done) {
-  const bool is_for_users = std::holds_alternative<OutcomeCall>(call);
-  if (!is_for_users && !(context.login && is_for_admins(call)))
-    return serve_as_leader(std::move(call), std::move(context), deadline_us, std::move(done));
-  auto serve = [this, call = std::move(call), context = std::move(context), deadline_us,
-                is_for_users](Answer answer) mutable {
-    if (node_.is_stopped() || !cluster_.leads) return answer(fail(not_leader(node_.id())));
-    SharedValue<Rights> rights;
-    if (const auto may = accounts_.decide(rights, context.login); !may) return answer(fail(may));
-    if (rights && !is_for_users)
-      return answer(fail(ErrorCode::not_permitted, "You are not an admin any more."));
-    serve_as_leader(std::move(call), std::move(context), deadline_us, std::move(answer));
-  };
-  when_current(
-      deadline_us, std::move(done), [this, serve = std::move(serve)](Answer answer) mutable {
-        node_.writer().post([serve = std::move(serve), answer = std::move(answer)]() mutable {
-          serve(std::move(answer));
-        });
-      });
-}
-
-void CallHandler::serve_as_leader(CallBody call, RequestContext context, std::int64_t deadline_us,
-                                  Answer done) {
-  if (auto* write = std::get_if<WriteCall>(&call)) {
-    serve_write({}, std::move(*write), std::move(context), deadline_us, std::move(done));
-  } else if (std::holds_alternative<ReadIndexCall>(call)) {
-    serve_read_index(std::move(done));
-  } else if (auto* read = std::get_if<QueryCall>(&call)) {
-    serve_query(std::move(*read), deadline_us, std::move(done));
-  } else if (auto* mode = std::get_if<ModeCall>(&call)) {
-    router_.submit({.kind = EntryKind::mode,
-                    .payload = std::make_shared<const std::string>(encode_mode(mode->mode)),
-                    .deadline_us = deadline_us,
-                    .done = answer_with_index(std::move(done))});
-  } else if (std::holds_alternative<VerifyCall>(call)) {
-    replica_.verify(deadline_us, answer_with<VerifyReport>(std::move(done)));
-  } else if (std::holds_alternative<StatusCall>(call)) {
-    done(status_of(publisher_.view(), node_.id(), node_.timing()));
-  } else if (auto* restore = std::get_if<RestoreCall>(&call)) {
-    router_.submit({.kind = EntryKind::restore,
-                    .restore = std::move(restore->record),
-                    .deadline_us = deadline_us,
-                    .done = answer_with_index(std::move(done))});
-  } else if (auto* accounts = std::get_if<AccountsCall>(&call)) {
-    router_.submit({.kind = EntryKind::accounts,
-                    .payload = std::make_shared<const std::string>(std::move(accounts->accounts)),
-                    .deadline_us = deadline_us,
-                    .done = answer_with_index(std::move(done))});
-  } else if (const auto* known = std::get_if<KnownAccountsCall>(&call)) {
-    tell_accounts(*known, deadline_us, std::move(done));
-  } else if (const auto* outcome = std::get_if<OutcomeCall>(&call)) {
-    done(replica_.state_of_key(outcome->key));
-  } else if (auto* handover = std::get_if<TransferCall>(&call)) {
-    transfer(handover->to, deadline_us, std::move(done));
-  } else if (auto* change = std::get_if<MemberCall>(&call)) {
-    router_.submit({.kind = EntryKind::membership,
-                    .change = std::move(*change),
-                    .deadline_us = deadline_us,
-                    .done = answer_with_index(std::move(done))});
-  }
-}
-
-void CallHandler::serve_write(NodeId from, WriteCall call, RequestContext context,
-                              std::int64_t deadline_us, Answer done) {
-  router_.submit(forwarded_write(std::move(from), std::move(call), std::move(context), deadline_us,
-                                 std::move(done)));
-}
-
-void CallHandler::serve_query(QueryCall call, std::int64_t deadline_us, Answer done) {
-  reads_.query_as_leader(kMainDatabase, std::move(call), deadline_us,
-                         answer_with<QueryResponse>(std::move(done)));
+// Makes the sender try again, here or with the next leader, if the lane is likely to open soon.
+Error CallHandler::as_retry(Error error) const {
+  const bool has_moved = !cluster_.leads && error.code == ErrorCode::node_unavailable;
+  if (has_moved || error.reason == ErrorReason::database_not_open)
+    error.code = ErrorCode::no_leader;
+  return error;
 }
 
 void CallHandler::serve_read_index(Answer done) {
@@ -172,41 +52,136 @@ void CallHandler::serve_read_index(Answer done) {
   });
 }
 
-void CallHandler::transfer(const NodeId& to, std::int64_t deadline_us, Answer done) {
-  auto outcome = membership_.transfer(to, deadline_us, done);
-  if (!outcome) return;
-  replica_.confirm({.kind = EntryKind::membership,
-                    .deadline_us = deadline_us,
-                    .done = answer_with_index(std::move(done))},
-                   std::move(*outcome));
-}
-
-void CallHandler::when_current(std::int64_t deadline_us, Answer done,
-                               std::move_only_function<void(Answer)> then) {
-  driver_.read_index([this, deadline_us, done = std::move(done),
-                      then = std::move(then)](ReadAnswer answer) mutable {
+void CallHandler::serve(NodeId from, Call call, Answer done) {
+  const std::int64_t deadline_us = node_.now_us() + call.timeout_us;
+  if (std::holds_alternative<WriteCall>(call.body))
+    return serve_write(std::move(from), std::move(call), deadline_us, std::move(done));
+  if (std::holds_alternative<ReadIndexCall>(call.body)) return serve_read_index(std::move(done));
+  if (!cluster_.leads) return done(fail(not_leader(node_.id())));
+  if (std::holds_alternative<StatusCall>(call.body))
+    return done(status_of(publisher_.view(), node_.id(), node_.timing()));
+  if (auto* read = std::get_if<QueryCall>(&call.body)) {
+    return reads_.query_as_leader(call.database, std::move(*read), deadline_us,
+                                  answer_with<QueryResponse>(std::move(done)));
+  }
+  // Its sender has turned to a later leader, and may have been refused there.
+  if (call.term != 0 && call.term != driver_.leadership().term)
+    return done(fail(not_leader(node_.id())));
+  if (auto* mounts = std::get_if<MountsCall>(&call.body))
+    return serve_mounts(std::move(*mounts), deadline_us, std::move(done));
+  // The others must see the catalog and the accounts as they were when they were sent.
+  auto then = [this, call = std::move(call), deadline_us,
+               done = std::move(done)](ReadAnswer answer) mutable {
     if (!answer.confirmed) return done(fail(not_leader(node_.id())));
-    reads_.when_applied(
-        kMainDatabase, answer.index, deadline_us,
-        [done = std::move(done), then = std::move(then)](Result<void> reached) mutable {
-          if (!reached) return done(fail(reached));
-          then(std::move(done));
+    lanes_.delivered().when_reached(
+        answer.index, deadline_us,
+        [this, call = std::move(call), index = answer.index, deadline_us,
+         done = std::move(done)](const Result<void>& reached) mutable {
+          if (!reached) return done(fail(not_leader(node_.id())));
+          serve_current(std::move(call), index, deadline_us, std::move(done));
         });
-  });
+  };
+  driver_.read_index(std::move(then), deadline_us);
 }
 
-void CallHandler::tell_accounts(KnownAccountsCall call, std::int64_t deadline_us, Answer done) {
-  when_current(deadline_us, std::move(done), [this, call](Answer answer) {
-    answer(KnownAccounts{encode(accounts_.current()->change_since(call.version))});
-  });
+void CallHandler::serve_write(NodeId from, Call call, std::int64_t deadline_us, Answer done) {
+  Submission submission =
+      forwarded_write(std::move(from), std::get<WriteCall>(std::move(call.body)),
+                      std::move(call.context), deadline_us, std::move(done));
+  submission.database = call.database;
+  auto visit = [this, term = call.term,
+                submission = std::move(submission)](Result<Lane*> lane) mutable {
+    if (lane) return (*lane)->submit_forwarded(std::move(submission), term);
+    submission.done(fail(unserved_write(submission, as_retry(lane.error()))));
+  };
+  lanes_.table().visit(call.database,
+                       {.deadline_us = deadline_us, .is_client = true, .visit = std::move(visit)});
 }
 
-std::shared_ptr<void> CallHandler::count_arrival(const MessageBody& body) {
-  const auto* const call = std::get_if<Call>(&body);
-  if (call == nullptr || !std::holds_alternative<WriteCall>(call->body)) return nullptr;
-  ++*arrivals_;
-  // The message may be handled after the node is gone.
-  return {arrivals_.get(), [count = arrivals_](const void*) { --*count; }};
+// The table is used first, and leadership is confirmed afterwards. So a later leader's table begins
+// after each report that was answered, and no report can have reached one before a list was made.
+void CallHandler::serve_mounts(MountsCall call, std::int64_t deadline_us, Answer done) {
+  const Leadership leadership = driver_.leadership();
+  if (leadership.role != Role::leader) return done(fail(not_leader(node_.id())));
+  Result<MountList> list = mounts_.serve(std::move(call), leadership.term, node_.now_us());
+  auto then = [this, term = leadership.term, list = std::move(list),
+               done = std::move(done)](ReadAnswer answer) mutable {
+    if (!answer.confirmed || driver_.leadership().term != term)
+      return done(fail(not_leader(node_.id())));
+    list ? done(std::move(*list)) : done(fail(list));
+  };
+  driver_.read_index(std::move(then), deadline_us);
+}
+
+// Permissions may have changed since the client was let in, by a process that may lag behind.
+Result<void> CallHandler::check_permission(const Call& call) const {
+  if (!call.context.login || std::holds_alternative<DatabasesCall>(call.body)) return {};
+  if (!is_about_one_database(call.body)) return accounts_.check_cluster_admin(call.context.login);
+  Login login = *call.context.login;
+  login.database = call.database;
+  SharedValue<Rights> rights;
+  if (auto may = accounts_.decide(rights, login); !may) return may;
+  if (!rights || std::holds_alternative<OutcomeCall>(call.body)) return {};
+  return fail(ErrorCode::not_permitted, "You are not an admin any more.");
+}
+
+void CallHandler::serve_current(Call call, Index index, std::int64_t deadline_us, Answer done) {
+  if (auto may = check_permission(call); !may) return done(fail(may));
+  if (StateChanges::takes(call.body))
+    return state_.serve(std::move(call.body), deadline_us, std::move(done));
+  if (const auto* transfer = std::get_if<TransferCall>(&call.body)) {
+    return node_.post([this, to = transfer->to, deadline_us, done = std::move(done)]() mutable {
+      members_.transfer(to, deadline_us, std::move(done));
+    });
+  }
+  auto* const change = std::get_if<CatalogCall>(&call.body);
+  auto* const listing = std::get_if<DatabasesCall>(&call.body);
+  if ((change != nullptr || listing != nullptr) && !lanes_.catalog().is_known())
+    return done(
+        fail(ErrorCode::no_leader, "Node " + node_.id() + " lacks the catalog of databases."));
+  if (change != nullptr)
+    return change_catalog(std::move(change->change), deadline_us, std::move(done));
+  if (listing != nullptr) return list(std::move(listing->filter), std::move(done));
+  // The changes of the mode and the members are entries of `main`.
+  const DatabaseId id = is_about_one_database(call.body) ? call.database : kMainDatabase;
+  const bool needs_entries = std::holds_alternative<OutcomeCall>(call.body);
+  auto visit = [this, call = std::move(call), deadline_us,
+                done = std::move(done)](Result<Lane*> lane) mutable {
+    if (!lane) return done(fail(as_retry(lane.error())));
+    serve_in_lane(**lane, std::move(call.body), deadline_us, std::move(done));
+  };
+  auto then = [this, id, deadline_us, visit = std::move(visit)](Result<void> applied) mutable {
+    if (!applied) return visit(fail(applied));
+    lanes_.table().visit(
+        id, {.deadline_us = deadline_us, .is_client = true, .visit = std::move(visit)});
+  };
+  needs_entries ? reads_.when_applied(id, index, deadline_us, std::move(then)) : then({});
+}
+
+void CallHandler::change_catalog(CatalogChange change, std::int64_t deadline_us, Answer done) {
+  if (!is_kind_for(EntryKind::catalog, change.id) || change.id == kClusterEntry)
+    return done(fail(ErrorCode::malformed_request,
+                     change.max_bytes ? "The database main cannot have a size limit."
+                                      : "The database main cannot be deleted."));
+  if (!lanes_.has_databases() && change.kind != CatalogChange::Kind::create)
+    return done(fail(database_gone()));
+  const bool with_state = change.is_volume.has_value();
+  auto propose = [this, change = std::move(change),
+                  done = std::move(done)](Result<WriteReceipt> upgraded) mutable {
+    if (!upgraded) return done(fail(upgraded));
+    lanes_.changes().propose(driver_.leadership().term, std::move(change),
+                             [done = std::move(done)](Result<DatabaseInfo> database) mutable {
+                               if (!database) return done(fail(database));
+                               done(DatabasePage{.databases = {std::move(*database)}});
+                             });
+  };
+  state_.upgrade(with_state, deadline_us, std::move(propose));
+}
+
+void CallHandler::list(DatabaseFilter filter, Answer done) {
+  node_.readers().post([this, filter = std::move(filter), done = std::move(done)]() mutable {
+    done(lanes_.page(filter));
+  });
 }
 
 }  // namespace quorate

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "core/storage/backed_up.hpp"
-#include "core/util/version.hpp"
 
 namespace quorate {
 namespace {
@@ -26,20 +25,6 @@ std::string state_of(const AppliedReport& report, std::uint64_t lag, bool in_con
     case NodeState::removed: return "removed";
   }
   return "unknown";
-}
-
-AppliedReport own_report(const NodeView& view) {
-  return {.applied = view.applied,
-          .digest = view.digest,
-          .state = view.state,
-          .free_bytes = view.free_bytes,
-          .detail = view.detail,
-          .engine = view.engine_name,
-          .engine_version = view.engine_version,
-          .api_url = view.api_url,
-          .version = kVersion,
-          .fetches_databases = view.fetches_databases,
-          .lacks_databases = view.lacks_databases};
 }
 
 void add_detail(NodeStatus& node, const std::string& sentence) {
@@ -67,7 +52,7 @@ NodeStatus status_of_member(const Member& member, const NodeView& view, const No
   NodeStatus node = status_of(member, view.leadership.leader);
   const auto peer = view.peers.find(member.id);
   const auto reported = view.reports.find(member.id);
-  const AppliedReport report = is_viewer                        ? own_report(view)
+  const AppliedReport report = is_viewer ? static_cast<const AppliedReport&>(view)
                                : reported != view.reports.end() ? reported->second
                                                                 : AppliedReport{};
   if (peer != view.peers.end()) {
@@ -125,7 +110,8 @@ ClusterStatus status_of(const NodeView& view, const NodeId& viewer, const Timing
                        .commit_index = view.commit,
                        .leader = view.leadership.leader,
                        .source = viewer,
-                       .write_refusal = view.write_refusal};
+                       .write_refusal = view.write_refusal,
+                       .is_upgraded = view.membership.has_state};
   if (const auto backup = backup_report().load()) status.backup = *backup;
   for (const Member& member : view.membership.members)
     status.nodes.push_back(status_of_member(member, view, viewer, timing));

@@ -17,7 +17,6 @@ constexpr std::size_t kDeliveryBytes = 1024UL * 1024;
 ConsensusDriver::ConsensusDriver(Options options, StoredLog stored)
     : options_(std::move(options)),
       raft_(options_.raft, std::move(stored), options_.log, options_.applied),
-      applied_(options_.applied),
       commit_(options_.applied),
       delivered_(options_.delivered.value_or(options_.applied)),
       room_(options_.log) {}
@@ -99,14 +98,11 @@ void ConsensusDriver::resign(Term term) {
   enqueue(Resign{term});
 }
 
-void ConsensusDriver::applied(Index index) {
-  applied_ = index;
-  if (delivery_stalled_.exchange(false)) options_.executor.post([this] { run(); });
-}
-
 void ConsensusDriver::compact(Index index) {
   options_.executor.post([this, index] {
-    if (stopped_ || index <= raft_.log().base().index || index > applied_) return;
+    if (stopped_ || index <= raft_.log().base().index ||
+        index > (options_.delivers ? delivered_ : commit_))
+      return;
     const Position base{.index = index, .term = raft_.log().term_at(index)};
     const auto result = options_.log.compact(base, raft_.log().membership_at(index));
     if (!result) return fail_log(result.error());
@@ -176,9 +172,7 @@ void ConsensusDriver::step(std::span<const Event> events) {
 }
 
 Result<void> ConsensusDriver::keep_within_disk(std::vector<Event>& events) {
-  forget_applied();
-  room_.begin_write(raft_.log().last_index(),
-                    outstanding_bytes_ + options_.listener.unapplied_bytes_of_others());
+  room_.begin_write(raft_.log().last_index(), options_.listener.unapplied_bytes());
   for (Event& event : events) {
     auto* const received = std::get_if<Received>(&event);
     auto* const request =
@@ -252,37 +246,13 @@ void ConsensusDriver::answer(Effects& effects) {
   if (effects.is_contradicted) options_.listener.on_log_conflict();
 }
 
-// Returns the index up to which entries are applied.
-Index ConsensusDriver::forget_applied() {
-  const Index applied = applied_;
-  while (!outstanding_.empty() && outstanding_.front().first <= applied) {
-    outstanding_bytes_ -= outstanding_.front().second;
-    outstanding_.pop_front();
-  }
-  return applied;
-}
-
 void ConsensusDriver::deliver() {
   if (!options_.delivers) return;
-  const Index applied = forget_applied();
-  while (delivered_ < commit_) {
-    // Once other databases have made room, the next heartbeat continues.
-    if (outstanding_bytes_ + options_.listener.memory_of_others() >= options_.delivery_bytes) {
-      delivery_stalled_ = true;
-      // If entries were applied in between, applied() did not see the stall and has posted nothing.
-      if (applied_ != applied) options_.executor.post([this] { run(); });
-      return;
-    }
+  // Once the databases have made room, the next heartbeat continues.
+  while (delivered_ < commit_ && options_.listener.waiting_bytes() < options_.delivery_bytes) {
     Committed committed{.entries = raft_.log().read(delivered_ + 1, commit_, kDeliveryBytes),
                         .matches = {}};
     delivered_ = committed.entries.back().index;
-    std::pair<Index, std::size_t> of_main;
-    for (const Entry& entry : committed.entries) {
-      if (entry.database == kMainDatabase && entry.index > applied)
-        of_main = {entry.index, of_main.second + entry.bytes()};
-    }
-    if (of_main.second != 0) outstanding_.push_back(of_main);
-    outstanding_bytes_ += of_main.second;
     for (const auto& [id, peer] : raft_.peers()) committed.matches[id] = peer.match;
     options_.listener.on_committed(std::move(committed));
   }

@@ -47,11 +47,9 @@ class ConsensusListener {
   // Asked before every step. Returns true if the node's database does not respond, so that another
   // node should lead.
   virtual bool check_stalled() { return false; }
-  // Returns the size of the delivered entries of other databases than `main` that are not applied
-  // yet. ConsensusDriver::applied() says nothing about those.
-  virtual std::size_t unapplied_bytes_of_others() const { return 0; }
-  // Returns how much memory those take.
-  virtual std::size_t memory_of_others() const { return 0; }
+  // The size of the delivered entries that are not applied yet, and how much memory they take.
+  virtual std::size_t unapplied_bytes() const { return 0; }
+  virtual std::size_t waiting_bytes() const { return 0; }
 };
 
 class ConsensusDriver final : public Consensus {
@@ -62,11 +60,11 @@ class ConsensusDriver final : public Consensus {
     Transport& transport;
     LogStore& log;
     ConsensusListener& listener;
-    // `main` has applied the entries up to this index.
+    // The entries up to this index are known to be committed.
     Index applied = 0;
     // Entries up to this index are not delivered again. At most `applied`, which is the default.
     std::optional<Index> delivered = {};
-    // False for a witness, and while the content is being repaired: committed entries are not
+    // False for a witness, and while the cluster's state is unknown: committed entries are not
     // delivered.
     bool delivers = true;
     // Limit for entries that are delivered but not yet applied; one read may exceed it.
@@ -105,8 +103,6 @@ class ConsensusDriver final : public Consensus {
   void campaign();
   // [any] Steps down, if this node still leads in that term, and lets the others campaign first.
   void resign(Term term);
-  // [any] Reports that the listener has applied everything up to this index.
-  void applied(Index index);
   // [any] Compacts the log up to this index, which must be applied and durable in the database.
   void compact(Index index);
 
@@ -141,7 +137,6 @@ class ConsensusDriver final : public Consensus {
   void send(std::vector<RaftMessage>& messages);
   void answer(Effects& effects);
   Result<void> keep_within_disk(std::vector<Event>& events);
-  Index forget_applied();
   void deliver();
   void publish();
   void arm_timer();
@@ -150,8 +145,6 @@ class ConsensusDriver final : public Consensus {
   Raft raft_;
 
   std::atomic<bool> stopped_ = false;
-  std::atomic<Index> applied_;
-  std::atomic<bool> delivery_stalled_ = false;
 
   // Guards the five members below.
   mutable std::mutex mutex_;
@@ -176,9 +169,6 @@ class ConsensusDriver final : public Consensus {
   // Everything below is used only on the consensus thread.
   Index commit_ = 0;
   Index delivered_ = 0;
-  // Last index and size of the entries of `main` in each delivery that is not applied yet.
-  std::deque<std::pair<Index, std::size_t>> outstanding_;
-  std::size_t outstanding_bytes_ = 0;
   Leadership reported_;
   // 0 if no timer is armed.
   TimeUs timer_armed_for_ = 0;

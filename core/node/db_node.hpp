@@ -1,27 +1,21 @@
-// Runs a data node: one Raft participant with its log, the members, accounts, disk space and
-// health, the Replica of `main`, and the Lanes of the other databases. Connects these parts, and
-// drives them.
+// Runs a data node: one Raft participant with its log, the members, disk space and health, and the
+// Lanes of its databases. Connects these parts, and drives them.
 //
-// Threads. Members marked [any] may be called from any thread and return immediately. Everything
-// else runs on the node's writer executor (the engine's only writer) or, inside ConsensusDriver, on
-// its consensus executor. Queries run on the reader executor. Callbacks come on one of these three
-// and must not block.
-//
-// A write on the leader: WritePipeline runs the transaction and proposes its changes, LogApplier
-// commits it in log order, and then the client gets the response.
+// Threads. Public members may be called from any thread and return immediately. The node's own work
+// runs on the control thread, which no database holds up, and that of ConsensusDriver on the
+// consensus thread. Callbacks come on any thread and must not block.
 #pragma once
 
-#include <set>
+#include <map>
+#include <mutex>
 
 #include "core/host/space_keeper.hpp"
 #include "core/lanes/lanes.hpp"
-#include "core/legacy/format_switch.hpp"
 #include "core/node/call_handler.hpp"
 #include "core/node/log_compactor.hpp"
 #include "core/node/log_scrubber.hpp"
 #include "core/node/node_options.hpp"
 #include "core/node/node_reads.hpp"
-#include "core/replica/replica.hpp"
 #include "core/telemetry/core_counts.hpp"
 
 namespace quorate {
@@ -31,8 +25,6 @@ class DbNode final : public MessageReceiver,
                      private ConsensusListener,
                      private HealthListener,
                      private LaneListener,
-                     private NodeLoop,
-                     private ReplicaListener,
                      private WriteRouter {
  public:
   using Options = NodeOptions;
@@ -48,78 +40,71 @@ class DbNode final : public MessageReceiver,
   // if the other nodes may still commit them.
   ~DbNode() override;
 
-  // [any]
   void start();
-  // [any] Starts an election at once, unless there is an active leader. For callers that know that
+  // Starts an election at once, unless there is an active leader. For callers that know that
   // no other node is about to do so.
   void campaign() { driver_.campaign(); }
-  // [any] Tells the leader that this node will stop soon, and so must not get leadership.
+  // Tells the leader that this node will stop soon, and so must not get leadership.
   void announce_stop();
-  // [any] Starts no more work. Then stop the executors, then destroy the node.
+  // Starts no more work. Then stop the executors, then destroy the node.
   void stop();
 
-  // [any] If this node is not the leader, the submission comes back through
+  // If this node is not the leader, the submission comes back through
   // NodeObserver::on_returned().
-  void submit(Submission&& submission) override;
+  void submit(Submission&& submission) override { lanes_.submit(std::move(submission)); }
 
-  // [any]
   NodeReads& reads() { return reads_; }
-  // [any]
   const NodeCatalog& catalog() const { return lanes_.catalog(); }
-  // [any] See ConsensusDriver::leased_index(). Wait for this index before reading.
+  // See ConsensusDriver::leased_index(). Wait for this index before reading.
   std::optional<Index> leased_index() const { return driver_.leased_index(); }
-  // [any] Gets an index to wait for before a linearizable read, or nullopt if this node is not the
+  // Gets an index to wait for before a linearizable read, or nullopt if this node is not the
   // leader.
   void read_index(std::int64_t deadline_us,
                   std::move_only_function<void(std::optional<Index>)> done);
 
-  // [any] Carries out the call as leader, if the client who has logged in like this may ask for it.
+  // Carries out the call as leader, if the client who has logged in like this may ask for it.
   // Fails with no_leader, and without any effect, if this node is not the leader.
-  void serve(Call call, Answer done) { calls_.serve(std::move(call), std::move(done)); }
+  void serve(Call call, Answer done) { calls_.serve({}, std::move(call), std::move(done)); }
 
-  // [any]
   void receive(Message message) override;
-  // [any]
   void on_unreachable(const NodeId& node) override;
 
-  // [any]
-  bool leads() const { return cluster_.leads && is_elected_ && !is_stalled(); }
-  // As of the last applied entry.
+  bool leads() const { return cluster_.leads && is_elected_ && !is_log_stalled(); }
+  // As of the last delivered entry.
   ConsistencyMode mode() const { return cluster_.mode; }
-  // As of the last applied entry.
+  // See NodeAccounts::current().
   std::shared_ptr<const Accounts> accounts() const { return accounts_.current(); }
-  // [any] The version of accounts(), which costs less.
-  std::uint64_t accounts_version() const { return accounts_.version(); }
-  // Whether this node has content that may be read.
-  bool serves() const { return publisher_.serves() && !is_stalled(); }
-  // [any] The same for one database.
-  bool serves(DatabaseId id) const {
-    return serves() && (id == kMainDatabase || lanes_.serves(id));
+  // Whether this node has a copy of the database that may be read.
+  bool serves(DatabaseId id = kMainDatabase) const {
+    return takes_part() && lanes_.table().serves(id);
   }
-  // [any] Whether all of its databases have applied the log up to here.
+  // Whether all of its databases have applied the log up to here.
+  // Deferred batches do not count, and asking has them written.
   bool has_applied_all(Index index) const;
-  // [any] Whether writes wait for the switch to pages, as far as this node knows.
-  bool stops_writes() const { return switch_.stops_writes(); }
+  // Whether it has caught up with the log, but cannot use its copy of `main`.
+  bool lacks_only_main() const { return !has_main() && is_current(lanes_.delivered().index()); }
+  // Whether writes wait for the switch to pages, as far as this node knows.
+  bool stops_writes() const { return lanes_.anchor().status().stops_writes; }
   NodeCounts counts() const;
   NodeView view() const { return publisher_.view(); }
   ConsensusDriver::View consensus_view() const { return driver_.view(); }
   std::uint64_t views_published() const { return driver_.views_published(); }
 
-  // The Node interface, all [any].
+  // The Node interface.
   const NodeId& id() const override { return node_.id(); }
   Leadership leadership() const override { return driver_.leadership(); }
   bool reaches(const NodeId& node) const override { return node_.reaches(node); }
   void send_call(const NodeId& to, Call call) override { node_.send(to, std::move(call)); }
-  Index applied_index() const override { return replica_.applied_index(); }
+  Index applied_index() const override { return lanes_.anchor().status().applied.index; }
   Index known_commit() const override { return driver_.known_commit(); }
-  bool has_caught_up() const override;
-  bool is_stalled() const override;
+  bool has_caught_up() const override { return has_main() && is_current(applied_index()); }
+  bool is_stalled() const override { return stall_watch_.is_stalled() || is_log_stalled(); }
   const std::string& cluster_id() const override { return node_.cluster_id(); }
   ClusterStatus status() const override;
+  std::shared_ptr<const ClusterSettings> settings() const override { return catalog().settings(); }
 
  private:
   DbNode(Options options, ReplicaOptions replica, OpenedReplica opened, LanesStart lanes);
-  ReplicaHost replica_host();
   LaneOptions lane_options();
 
   // Called on the consensus thread.
@@ -130,74 +115,72 @@ class DbNode final : public MessageReceiver,
   void on_other_instance(NodeId node, Instance instance) override;
   void on_log_conflict() override;
   bool check_stalled() override;
-  std::size_t unapplied_bytes_of_others() const override { return lanes_.unapplied_bytes(); }
-  std::size_t memory_of_others() const override { return lanes_.waiting_bytes(); }
+  void on_cluster_change() override;
+  void follow_cluster();
+  std::size_t unapplied_bytes() const override { return lanes_.unapplied_bytes(); }
+  std::size_t waiting_bytes() const override { return lanes_.waiting_bytes(); }
 
   // Called on any thread.
-  void on_lane_drained() override;
+  void wake() override;
+  void report_progress() override { publisher_.send_report(); }
+  void check_log() override;
+  void yield_leadership() override;
   void on_lane_applied(DatabaseId database) override { options_.observer.on_applied(database); }
   void on_lane_down(const DatabaseInfo& database, NodeState state, const Error& why) override {
     options_.observer.on_database_down(id(), database, state, why);
   }
-  void on_catalog_down(NodeState state, Error why) override;
-
-  // Called by the replica, and by the node's other parts.
-  void advance() override;
-  void advance_at(Index index) override;
+  void on_node_down(NodeState state, Error why) override;
   void give_back(std::vector<Submission> submissions) override {
     options_.observer.on_returned(std::move(submissions));
   }
-  bool has_arrivals() const override { return calls_.has_arrivals(); }
+  bool has_arrivals() const override { return false; }
+  bool is_log_stalled() const;
+  bool takes_part() const;
+  bool has_main() const;
+  // Whether the node takes part, and the leader has committed little after this index.
+  bool is_current(Index index) const;
+  // Returns false if the lane of `main` has to get the message.
+  bool take(Message& message);
+
+  // Called on the control thread.
   void on_down(NodeState state, Error why) override;
   void on_detail() override { publish(); }
-  void on_progress(Position applied) override;
-  void on_comparison() override { scrubber_.start(); }
-  void on_mode(ConsistencyMode mode) override;
-  void on_membership(const Membership& membership) override;
-  void on_accounts(Accounts accounts) override { accounts_.set(std::move(accounts)); }
-
-  void publish() { publisher_.publish(replica_.digest()); }
-  void take_leadership(Leadership leadership, Index leader_commit);
+  void take_leadership(Leadership leadership);
+  void take_reports();
+  void advance();
   void sweep();
-  void pass_others();
-  void advance_transfer();
-  void look_at_lanes(std::int64_t now_us);
-  void lend_snapshot(const NodeId& from, SnapshotRequest& request);
   void make_room();
+  void publish();
   std::optional<Error> write_refusal() const;
 
-  void report_progress(bool now);
-  void take(const NodeId& from, MessageBody& body);
-  void take_report(const NodeId& from, AppliedReport& report);
-
-  // Its engine and snapshots have moved to the replica.
+  // Its engine and snapshots have moved to their lane.
   const Options options_;
   NodeRuntime node_;
   ClusterState cluster_;
   NodeAccounts accounts_;
   NodeHealth health_;
-  StallWatch stall_watch_;
   FollowerProgress followers_;
   ConsensusDriver driver_;
-  ViewPublisher publisher_;
   LeadershipTransfer transfer_;
   MembershipManager members_;
   SpaceKeeper space_;
-  Replica replica_;
   Lanes lanes_;
+  // Watches the lane of `main`, which shares its disk with the log.
+  StallWatch& stall_watch_;
+  ViewPublisher publisher_;
   NodeReads reads_;
   LogCompactor compactor_;
   LogScrubber scrubber_;
-  DatabaseCalls database_calls_;
+  StateChanges state_changes_;
   CallHandler calls_;
-  FormatSwitch switch_;
-  // Nodes that have become unreachable since their last report.
-  std::set<NodeId> gone_;
+  const std::shared_ptr<Outbox> outbox_;
   std::int64_t last_report_us_ = 0;
-  // The last entry that the replica has been given.
-  Index taken_ = 0;
-  // [any] As the consensus thread knows it. The writer thread may be busy for long.
+  // These two are as the consensus thread knows them.
   std::atomic<bool> is_elected_ = false;
+  std::atomic<bool> is_voter_ = false;
+  std::mutex arrived_mutex_;
+  // Guarded by arrived_mutex_. Reports wait for the next sweep, because each commit may bring some.
+  std::map<NodeId, AppliedReport> arrived_;
 };
 
 }  // namespace quorate

@@ -17,7 +17,7 @@ void LeadershipTransfer::begin(NodeId to, std::int64_t deadline_us, Answer done)
               .begun_us = node_.now_us(),
               .deadline_us = deadline_us,
               .done = std::move(done)};
-  node_.post([this] { loop_.advance(); });
+  on_begin_();
 }
 
 void LeadershipTransfer::withdraw() {

@@ -1,14 +1,13 @@
 // A planned transfer of leadership (Raft thesis §3.10). It fails no write: the leader starts no new
 // one, and lets those that are running commit first, the transaction with the write lock included.
 //
-// Threads: the writer thread.
+// Threads: the control thread.
 #pragma once
 
 #include <functional>
 #include <optional>
 
 #include "core/host/cluster_state.hpp"
-#include "core/host/node_loop.hpp"
 #include "core/host/node_runtime.hpp"
 #include "core/node/consensus_driver.hpp"
 
@@ -19,8 +18,8 @@ class LeadershipTransfer {
   using Answer = std::move_only_function<void(Result<CallResponse>)>;
 
   LeadershipTransfer(const NodeRuntime& node, const ClusterState& cluster, ConsensusDriver& driver,
-                     NodeLoop& loop)
-      : node_(node), cluster_(cluster), driver_(driver), loop_(loop) {}
+                     std::function<void()> on_begin)
+      : node_(node), cluster_(cluster), driver_(driver), on_begin_(std::move(on_begin)) {}
 
   bool is_pending() const { return pending_.has_value(); }
   // Whether a client waits for the pending one.
@@ -57,7 +56,7 @@ class LeadershipTransfer {
   const NodeRuntime& node_;
   const ClusterState& cluster_;
   ConsensusDriver& driver_;
-  NodeLoop& loop_;
+  const std::function<void()> on_begin_;
   std::optional<Pending> pending_;
 };
 

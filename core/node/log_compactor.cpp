@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/replica/witnessed_log.hpp"
 #include "core/storage/backed_up.hpp"
 
 namespace quorate {
@@ -15,46 +14,33 @@ constexpr std::int64_t kStuckUs = 20'000'000;
 // The same for a backup, which is told to hurry.
 constexpr std::int64_t kBackupStuckUs = 5'000'000;
 
+// An entry may be on a witness and one data node only. A snapshot of `main` takes the other node's
+// log past that entry before its other databases have it, and it cannot get the entry back from the
+// witness if the first node fails just then.
+bool must_catch_up_by_log(const Membership& membership) {
+  return membership.has_databases && std::ranges::any_of(membership.members, &Member::witness);
+}
+
 }  // namespace
 
-void LogCompactor::flush_if_due() {
-  if (replica_.is_checkpoint_due()) trim_now(Drops::durable);
-}
-
-void LogCompactor::move_main() {
-  needs_entry_after_ = replica_.applied_index();
-  needs_flush_ = true;
-}
-
 void LogCompactor::hurry() {
+  lanes_.anchor().checkpoint();
   if (!lanes_.has_databases()) return;
-  if (lanes_.durable() < replica_.applied_index()) lanes_.checkpoints().hurry();
-  move_main();
+  if (lanes_.checkpoints().index() < lanes_.delivered().index()) lanes_.checkpoints().hurry();
+  lanes_.anchor().move_on();
 }
 
 void LogCompactor::maintain() {
-  if (!lanes_.has_databases() || !health_.is_running()) return;
-  if (const auto periods = lanes_.checkpoints().periods();
-      std::exchange(periods_, periods) != periods)
-    move_main();
-  // A write in the queue would cut short the one that is running, whose entry serves as well.
-  // A silent holder of the write lock loses it, as to any other write.
-  if (cluster_.leads && replica_.own_index() < needs_entry_after_ && replica_.has_no_writes() &&
-      node_.now_us() >= replica_.busy_until_us().value_or(0)) {
-    needs_entry_after_ = 0;
-    replica_.submit_noop();
-  }
-  if (needs_flush_ && replica_.stored_index() > replica_.durable()) {
-    needs_flush_ = false;
-    if (replica_.flush()) compact_if_due();
-  }
-  if (const Index index = lanes_.durable(); std::exchange(lanes_durable_, index) != index)
-    compact_if_due();
+  const std::uint64_t periods = lanes_.checkpoints().periods();
+  if (std::exchange(periods_, periods) != periods) lanes_.anchor().move_on();
+  if (const Index durable = lanes_.durable(); std::exchange(durable_, durable) != durable)
+    compact_if_due(std::exchange(next_drops_, Drops::durable));
 }
 
 void LogCompactor::trim_now(Drops drops) {
-  if (drops != Drops::durable) hurry();
-  if (replica_.checkpoint()) compact_if_due(drops);
+  hurry();
+  if (lanes_.durable() < cluster_.applied.index) next_drops_ = drops;
+  compact_if_due(drops);
 }
 
 void LogCompactor::note_progress() {
@@ -79,7 +65,7 @@ void LogCompactor::note_backup(Drops drops) {
 }
 
 Index LogCompactor::first_needed_by_nodes(Drops drops) const {
-  Index needed = durable();
+  Index needed = lanes_.durable();
   for (const Member& member : cluster_.membership.members) {
     if (member.id == node_.id() || member.witness) continue;
     if (drops == Drops::all_possible && node_.now_us() - progress_.at(member.id).at_us > kStuckUs)
@@ -117,10 +103,10 @@ void LogCompactor::compact_if_due(Drops drops) {
   note_progress();
   note_backup(drops);
   const Index needed = first_needed(drops);
-  Index floor = std::max(needed, std::min(surplus(drops), durable()));
+  Index floor = std::max(needed, std::min(surplus(drops), lanes_.durable()));
   // The receiver of the snapshot continues from there in the log. Without these entries it would
   // have to start over, again and again. But it may have no room to receive it, and keep asking.
-  const auto lent = replica_.log_needed_from();
+  const auto lent = lanes_.anchor().status().log_needed_from;
   if (lent && drops != Drops::all_possible) floor = std::min(floor, *lent);
   // A node that lacks space is told again, because it may not have been able to follow last time.
   if (drops == Drops::durable && floor <= compacted_below_ && needed <= needed_from_) return;
@@ -138,8 +124,8 @@ void LogCompactor::compact_if_due(Drops drops) {
 }
 
 void LogCompactor::handle(const NodeId& from, const CompactBelow& compact) const {
-  if (health_.is_running() && from == cluster_.leadership.leader)
-    driver_.compact(std::min(compact.index, durable()));
+  if (from == cluster_.leadership.leader)
+    driver_.compact(std::min(compact.index, lanes_.durable()));
 }
 
 }  // namespace quorate

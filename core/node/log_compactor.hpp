@@ -1,6 +1,6 @@
 // Compacts the log entries that no member needs any more.
 //
-// Threads: the writer thread.
+// Threads: the control thread.
 #pragma once
 
 #include <cstdint>
@@ -8,37 +8,22 @@
 #include <optional>
 
 #include "core/host/cluster_state.hpp"
-#include "core/host/node_health.hpp"
 #include "core/host/node_runtime.hpp"
 #include "core/lanes/lanes.hpp"
 #include "core/node/consensus_driver.hpp"
 #include "core/node/node.hpp"
-#include "core/replica/replica.hpp"
 
 namespace quorate {
 
 class LogCompactor {
  public:
-  LogCompactor(const NodeRuntime& node, const ClusterState& cluster, const NodeHealth& health,
-               ConsensusDriver& driver, Replica& replica, Lanes& lanes)
-      : node_(node),
-        cluster_(cluster),
-        health_(health),
-        driver_(driver),
-        replica_(replica),
-        lanes_(lanes) {}
+  LogCompactor(const NodeRuntime& node, const ClusterState& cluster, ConsensusDriver& driver,
+               Lanes& lanes)
+      : node_(node), cluster_(cluster), driver_(driver), lanes_(lanes) {}
 
-  // Calls trim_now() once enough has been applied since the last checkpoint.
-  void flush_if_due();
-  // Up to this index, all databases survive a power failure without the log.
-  Index durable() const { return std::min(replica_.durable(), lanes_.durable()); }
-  Index durable_of_others() const { return lanes_.durable(); }
-  // Keeps `main` from holding the log while only other databases are written. Its position moves
-  // only with its own entries, so the leader gives it an empty one now and then.
+  // Compacts what has become durable, and keeps an idle anchor from holding the log.
   void maintain();
-  // Has that done soon.
-  void move_main();
-  // Also has the other databases flushed soon.
+  // Has all databases flushed soon.
   void hurry();
 
   // Which entries may go.
@@ -52,7 +37,7 @@ class LogCompactor {
   };
   // As leader: compacts the log on all nodes, if there is anything to compact.
   void compact_if_due(Drops drops = Drops::durable);
-  // Makes the database durable first, so that more can be compacted.
+  // Also has the databases flushed, and then compacts more.
   void trim_now(Drops drops);
   // Compacts the log as the leader asks.
   void handle(const NodeId& from, const CompactBelow& compact) const;
@@ -66,16 +51,13 @@ class LogCompactor {
 
   const NodeRuntime& node_;
   const ClusterState& cluster_;
-  const NodeHealth& health_;
   ConsensusDriver& driver_;
-  Replica& replica_;
   Lanes& lanes_;
   // See CatalogCheckpoints::periods().
   std::uint64_t periods_ = 0;
-  Index lanes_durable_ = 0;
-  // `main` needs an entry after this index, and a flush after its next one.
-  Index needs_entry_after_ = 0;
-  bool needs_flush_ = false;
+  Index durable_ = 0;
+  // For the compaction after the next flush.
+  Drops next_drops_ = Drops::durable;
 
   // As leader: the indexes last announced to the other members.
   Index compacted_below_ = 0;

@@ -50,14 +50,12 @@ bool LogScrubber::is_needed_by_others() const {
 
 void LogScrubber::maintain(std::int64_t now_us) {
   if (damaged_through_ == 0 || !health_.is_running()) return;
-  if (std::min(replica_.stored_index(), compactor_.durable_of_others()) < damaged_through_) return;
+  const LogAnchor::Status anchor = lanes_.anchor().status();
+  if (anchor.durable < damaged_through_ && anchor.stored_index >= damaged_through_)
+    lanes_.anchor().checkpoint();
+  if (lanes_.durable() < damaged_through_) return;
   if (now_us - found_us_ < kKeepDamagedUs && is_needed_by_others()) return;
-  const std::optional<Index> durable = replica_.flush();
-  if (!durable) return;
-  // On a full disk, the next comparison tries again.
-  const Index through = std::exchange(damaged_through_, 0);
-  if (*durable < through) return;
-  driver_.compact(through);
+  driver_.compact(std::exchange(damaged_through_, 0));
   health_.explain(NodeHealth::Topic::log, "");
 }
 

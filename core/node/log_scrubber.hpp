@@ -2,7 +2,7 @@
 // entries did, and a node that lacks them gets a snapshot. The log keeps its instance and its
 // votes, which it could not if the damage were first found at the next start.
 //
-// Threads: the writer thread. The log is read on the consensus executor, a little at a time.
+// Threads: the control thread. The log is read on the consensus executor, a little at a time.
 #pragma once
 
 #include "core/consensus/log_store.hpp"
@@ -11,7 +11,6 @@
 #include "core/host/node_runtime.hpp"
 #include "core/node/consensus_driver.hpp"
 #include "core/node/log_compactor.hpp"
-#include "core/replica/replica.hpp"
 #include "core/runtime/executor.hpp"
 
 namespace quorate {
@@ -19,7 +18,7 @@ namespace quorate {
 class LogScrubber {
  public:
   LogScrubber(const NodeRuntime& node, const ClusterState& cluster, NodeHealth& health,
-              ConsensusDriver& driver, LogStore& log, Executor& log_thread, Replica& replica,
+              ConsensusDriver& driver, LogStore& log, Executor& log_thread, Lanes& lanes,
               LogCompactor& compactor)
       : node_(node),
         cluster_(cluster),
@@ -27,7 +26,7 @@ class LogScrubber {
         driver_(driver),
         log_(log),
         log_thread_(log_thread),
-        replica_(replica),
+        lanes_(lanes),
         compactor_(compactor) {}
 
   // Begins to read the log, unless that is under way.
@@ -45,7 +44,7 @@ class LogScrubber {
   ConsensusDriver& driver_;
   LogStore& log_;
   Executor& log_thread_;
-  Replica& replica_;
+  Lanes& lanes_;
   LogCompactor& compactor_;
   bool is_checking_ = false;
   // The last entry that has to go; 0 if there is none.

@@ -5,10 +5,15 @@
 #include <utility>
 
 namespace quorate {
-Result<Membership> MembershipManager::changed(const Membership& before,
+Result<Membership> MembershipManager::changed(const ClusterState& cluster,
                                               const MemberCall& change) const {
-  if (change.allows_databases) return with_databases(before, change.allows_volumes);
+  if (change.allows_databases) return with_databases(cluster, change.allows_state);
+  const Membership& before = cluster.membership;
   Membership next = before;
+  if (change.settings) {
+    if (change.settings->version > next.settings.version) next.settings = *change.settings;
+    return next;
+  }
   const Member* present = before.find(change.member.id);
   if (change.remove) {
     if (present == nullptr)
@@ -56,24 +61,25 @@ Result<Membership> MembershipManager::changed(const Membership& before,
 }
 
 // A member that is away may come back with an earlier release, and could not read the log then.
-Result<Membership> MembershipManager::with_databases(Membership membership,
-                                                     bool with_volumes) const {
-  if (with_volumes ? membership.has_volumes : membership.has_databases) return membership;
+Result<Membership> MembershipManager::with_databases(const ClusterState& cluster,
+                                                     bool with_state) const {
+  Membership membership = cluster.membership;
+  if (with_state ? membership.has_state : membership.has_databases) return membership;
   membership.has_databases = true;
-  membership.has_volumes = with_volumes;
-  const auto knows = with_volumes ? &AppliedReport::knows_volumes : &AppliedReport::knows_databases;
-  const std::string novelty = with_volumes ? "volume" : "database besides main";
+  membership.has_state = with_state;
+  const auto knows = with_state ? &AppliedReport::knows_state : &AppliedReport::knows_databases;
+  const std::string novelty = with_state ? "This" : "The first database besides main";
   for (const Member& member : membership.members) {
     if (member.id == node_.id() || !node_.keeps(Rule::databases_need_all_members)) continue;
-    const auto report = cluster_.reports.find(member.id);
-    const bool has_reported = report != cluster_.reports.end();
+    const auto report = cluster.reports.find(member.id);
+    const bool has_reported = report != cluster.reports.end();
     const bool is_here = node_.reaches(member.id);
     if (is_here && has_reported && report->second.*knows) continue;
     // A new leader gets the reports within a moment.
     const bool is_early = is_here && !has_reported;
     return fail(
         Error{.code = is_early ? ErrorCode::no_leader : ErrorCode::node_unavailable,
-              .message = "The first " + novelty +
+              .message = novelty +
                          " changes the cluster's format, so every node "
                          "must run a release that knows it. Node " +
                          member.id +
@@ -96,10 +102,14 @@ bool MembershipManager::has_live_majority(const Membership& membership) const {
   return alive >= membership.majority();
 }
 
-std::optional<Result<WriteReceipt>> MembershipManager::transfer(const NodeId& to,
-                                                                std::int64_t deadline_us,
-                                                                Answer& done) {
-  if (to == node_.id()) return WriteReceipt{.index = cluster_.applied.index};
+void MembershipManager::transfer(const NodeId& to, std::int64_t deadline_us, Answer done) {
+  if (!cluster_.leads) return done(fail(not_leader(node_.id())));
+  if (to == node_.id()) return done(IndexAnswer{cluster_.applied.index});
+  if (auto able = check_successor(to); !able) return done(fail(able));
+  transfer_.begin(to, deadline_us, std::move(done));
+}
+
+Result<void> MembershipManager::check_successor(const NodeId& to) const {
   const Member* member = cluster_.membership.find(to);
   if (member == nullptr)
     return fail(ErrorCode::not_found, "Node " + to + " is not a member of this cluster.");
@@ -118,12 +128,8 @@ std::optional<Result<WriteReceipt>> MembershipManager::transfer(const NodeId& to
                 "Node " + to + " cannot lead now. " + report->second.detail);
   if (followers_.of(to).is_stopping)
     return fail(ErrorCode::node_unavailable, "Node " + to + " is shutting down.");
-  if (transfer_.is_awaited()) {
-    done(fail(ErrorCode::overloaded, "A leadership transfer is already in progress."));
-    return std::nullopt;
-  }
-  transfer_.begin(to, deadline_us, std::move(done));
-  return std::nullopt;
+  if (!transfer_.is_awaited()) return {};
+  return fail(ErrorCode::overloaded, "A leadership transfer is already in progress.");
 }
 
 void MembershipManager::on_leadership_change() {

@@ -2,7 +2,7 @@
 // takes dead nodes out of dual_write and back in, and transfers leadership to the preferred leader.
 // On any other node, it notices when that node has been removed.
 //
-// Threads: the writer thread, except for members marked [any].
+// Threads: the control thread, except for members marked [any].
 #pragma once
 
 #include <atomic>
@@ -42,14 +42,13 @@ class MembershipManager final : public MemberChanges {
                   .election_timeout_us = to_us(node.timing().election_timeout)},
                  transport, node.writer()) {}
 
-  Result<Membership> changed(const Membership& before, const MemberCall& change) const override;
+  // [any] `cluster` is the caller's own.
+  Result<Membership> changed(const ClusterState& cluster, const MemberCall& change) const override;
   bool holds_writes() const override { return transfer_.holds_writes(); }
 
   // As leader: transfers leadership to that node, and calls `done` once it has taken over or failed
-  // to. If there is nothing to do or the transfer is impossible, returns the outcome instead and
-  // leaves `done` untouched.
-  std::optional<Result<WriteReceipt>> transfer(const NodeId& to, std::int64_t deadline_us,
-                                               Answer& done);
+  // to.
+  void transfer(const NodeId& to, std::int64_t deadline_us, Answer done);
 
   // Resets leader-only state when leadership changes.
   void on_leadership_change();
@@ -72,7 +71,8 @@ class MembershipManager final : public MemberChanges {
 
  private:
   void submit_change(Member member);
-  Result<Membership> with_databases(Membership membership, bool with_volumes) const;
+  Result<void> check_successor(const NodeId& to) const;
+  Result<Membership> with_databases(const ClusterState& cluster, bool with_state) const;
   bool has_live_majority(const Membership& membership) const;
   bool is_caught_up(const NodeId& member_id, const Raft::PeerView& peer, Index last_index) const;
   // Whether a data node's writer thread has sent no report for so long that its disk probably
@@ -93,7 +93,7 @@ class MembershipManager final : public MemberChanges {
   // See NodeOptions::dual_write_degrade.
   const bool dual_write_degrade_;
   // A membership change that this node started as leader is in progress.
-  bool is_changing_ = false;
+  std::atomic<bool> is_changing_ = false;
   std::int64_t preferred_well_since_us_ = 0;
   RemovalCheck removal_;
 };

@@ -10,7 +10,7 @@ namespace {
 std::string_view name_of(const CallBody& body) {
   constexpr auto kNames = std::to_array<std::string_view>(
       {"write", "mode", "read_index", "query", "verify", "status", "transfer", "member", "outcome",
-       "restore", "accounts", "known_accounts", "catalog", "databases", "mounts"});
+       "restore", "accounts", "known_accounts", "catalog", "databases", "mounts", "settings"});
   static_assert(kNames.size() == std::variant_size_v<CallBody>);
   return kNames[body.index()];
 }

@@ -39,6 +39,8 @@ class Node {
   virtual bool is_stalled() const { return false; }
   // The cluster as this node sees it.
   virtual ClusterStatus status() const = 0;
+  // The latest committed settings that this node has. May be null until it has started.
+  virtual std::shared_ptr<const ClusterSettings> settings() const = 0;
 };
 
 // A call from another process that has been answered.
@@ -62,7 +64,7 @@ class NodeObserver {
   // if `quarantined`, and not at all if `removed`. If it is `installing` with the error
   // `quarantined`, it needs DbNode::Options::trusts_content.
   virtual void on_down(const NodeId& id, NodeState state, Error why) = 0;
-  // The same for one database other than `main`. The node opens it again itself.
+  // The same for one database. The node opens it again itself.
   virtual void on_database_down(const NodeId& /*id*/, const DatabaseInfo& /*database*/,
                                 NodeState /*state*/, const Error& /*why*/) {}
   // The node has applied an entry of this database. May be called on any thread; must not block.

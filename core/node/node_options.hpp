@@ -9,6 +9,7 @@
 #include <string>
 
 #include "core/node/node.hpp"
+#include "core/replica/replica_opening.hpp"
 #include "core/storage/database_store.hpp"
 #include "core/storage/replicated_engine.hpp"
 #include "core/storage/snapshot_store.hpp"
@@ -32,8 +33,6 @@ struct NodeOptions {
   bool trusts_content = false;
   // Every member runs in this process, and so the same release.
   bool hosts_all_members = false;
-  // See ClusterConfig::keeps_format.
-  bool keeps_format = false;
   std::string engine_name;
   // See ReplicatedEngine::version().
   std::string engine_version = {};
@@ -41,16 +40,19 @@ struct NodeOptions {
   std::unique_ptr<ReplicatedEngine> engine;
   std::unique_ptr<LogStore> log;
   std::unique_ptr<SnapshotStore> snapshots;
+  // Without it, the node goes down with the lane of `main`.
+  MainFiles main_files = {};
   // Null: free disk space is not checked.
   std::shared_ptr<SpaceReserve> space = {};
   // The files of the other databases.
   std::shared_ptr<DatabaseStore> databases;
   Executor& consensus;
+  // Runs the lane of `main`.
   Executor& writer;
   Executor& readers;
   // Runs the writers of the other databases. Long tasks must not keep others waiting.
   Executor& lanes;
-  // Runs their timers. Its tasks do not block.
+  // The control thread: runs their timers, and the node's own work. Its tasks do not block.
   Executor& lane_timers;
   Transport& transport;
   NodeObserver& observer;

@@ -6,14 +6,13 @@ namespace quorate {
 
 Index NodeReads::index_in(const Lane& lane, DatabaseId id, Index index) const {
   if (!node_.keeps(Rule::read_after_own_entries)) return 0;
-  return std::max(std::min(index, lanes_.catalog().last_of(id)), lane.readable_from());
+  if (lane.applied_index() < index) index = std::min(index, lanes_.catalog().last_of(id));
+  return std::max(index, lane.readable_from());
 }
 
 void NodeReads::with_reads(DatabaseId id, Index index, std::int64_t deadline_us, Use use) {
-  if (is_direct(id, index)) return use(&main_.reads(), index);
   auto then = [this, id, index, deadline_us, use = std::move(use)](Result<void> reached) mutable {
     if (!reached) return use(fail(reached), 0);
-    if (id == kMainDatabase) return use(&main_.reads(), std::min(index, lanes_.last_of_main()));
     auto visit = [this, id, index, use = std::move(use)](Result<Lane*> lane) mutable {
       if (!lane) return use(fail(lane), 0);
       use(&(*lane)->reads(), index_in(**lane, id, index));
@@ -26,8 +25,6 @@ void NodeReads::with_reads(DatabaseId id, Index index, std::int64_t deadline_us,
 
 void NodeReads::query(DatabaseId id, Query query, Index min_index, std::int64_t deadline_us,
                       Done<QueryResponse> done) {
-  if (is_direct(id, min_index))
-    return main_.reads().query(std::move(query), min_index, deadline_us, std::move(done));
   with_reads(id, min_index, deadline_us,
              [query = std::move(query), deadline_us, done = std::move(done)](
                  Result<ReadService*> reads, Index index) mutable {
@@ -69,24 +66,20 @@ void NodeReads::stream_snapshot(DatabaseId id, const std::shared_ptr<SnapshotPip
                                 bool yields) {
   with_reads(id, 0, node_.now_us() + to_us(node_.limits().default_timeout),
              [pipe, yields](Result<ReadService*> reads, Index) {
-               reads ? (*reads)->snapshot_streamer().start(pipe, yields) : pipe->end(fail(reads));
+               reads ? (*reads)->stream_snapshot(pipe, yields) : pipe->end(fail(reads));
              });
 }
 
 std::optional<Result<QueryResponse>> NodeReads::try_fast_query(DatabaseId id, const Query& query,
                                                                Index min_index) {
-  if (is_direct(id, min_index)) return main_.reads().try_fast_query(query, min_index);
-  if (lanes_.delivered().index() < min_index) return std::nullopt;
-  if (id == kMainDatabase)
-    return main_.reads().try_fast_query(query, std::min(min_index, lanes_.last_of_main()));
-  if (!stall_watch_.responds()) return std::nullopt;
+  if (lanes_.delivered().index() < min_index || !lanes_.anchor().stall_watch().responds())
+    return std::nullopt;
   const auto lane = lanes_.table().find(id, true);
   if (!lane) return std::nullopt;
   return (*lane)->reads().try_fast_query(query, index_in(*lane->lane, id, min_index));
 }
 
 void NodeReads::end_moment(DatabaseId id, std::uint64_t moment) {
-  if (id == kMainDatabase) return main_.reads().end_moment(moment);
   if (const auto lane = lanes_.table().find(id, false)) (*lane)->reads().end_moment(moment);
 }
 
@@ -105,19 +98,15 @@ void NodeReads::query_as_leader(DatabaseId id, QueryCall call, std::int64_t dead
 }
 
 Index NodeReads::current_through(DatabaseId id) {
-  if (is_direct(id, std::numeric_limits<Index>::max())) return main_.applied_index();
   const Index delivered = lanes_.delivered().index();
-  if (id == kMainDatabase) {
-    const Index applied = main_.applied_index();
-    return applied >= lanes_.last_of_main() ? std::max(applied, delivered) : applied;
-  }
   const auto lane = lanes_.table().find(id, false);
   const Index last = lanes_.catalog().last_of(id);
-  return lane && last != 0 && (*lane)->applied_index() >= last ? delivered : 0;
+  if (!lane || last == 0) return 0;
+  const Index applied = (*lane)->applied_index();
+  return applied >= last ? delivered : applied;
 }
 
 Index NodeReads::own_index(DatabaseId id) {
-  if (id == kMainDatabase) return main_.own_index();
   const auto lane = lanes_.table().find(id, false);
   return lane ? (*lane)->own_index() : lanes_.catalog().last_of(id);
 }

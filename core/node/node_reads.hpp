@@ -6,7 +6,6 @@
 
 #include "core/lanes/lanes.hpp"
 #include "core/node/consensus_driver.hpp"
-#include "core/replica/replica.hpp"
 
 namespace quorate {
 
@@ -15,9 +14,8 @@ class NodeReads {
   template <typename T>
   using Done = ReadService::Done<T>;
 
-  NodeReads(const NodeRuntime& node, const StallWatch& stall_watch, ConsensusDriver& driver,
-            Replica& main, Lanes& lanes)
-      : node_(node), stall_watch_(stall_watch), driver_(driver), main_(main), lanes_(lanes) {}
+  NodeReads(const NodeRuntime& node, ConsensusDriver& driver, Lanes& lanes)
+      : node_(node), driver_(driver), lanes_(lanes) {}
 
   // Additional errors: those of LaneTable::visit().
   void query(DatabaseId id, Query query, Index min_index, std::int64_t deadline_us,
@@ -45,17 +43,11 @@ class NodeReads {
   // Gets the database's reads, and the index to wait for in them.
   using Use = std::move_only_function<void(Result<ReadService*>, Index)>;
 
-  // Whether `main` need not wait for entries of other databases to count as applied.
-  bool is_direct(DatabaseId id, Index index) const {
-    return id == kMainDatabase && (!lanes_.has_databases() || main_.applied_index() >= index);
-  }
   Index index_in(const Lane& lane, DatabaseId id, Index index) const;
   void with_reads(DatabaseId id, Index index, std::int64_t deadline_us, Use use);
 
   const NodeRuntime& node_;
-  const StallWatch& stall_watch_;
   ConsensusDriver& driver_;
-  Replica& main_;
   Lanes& lanes_;
 };
 

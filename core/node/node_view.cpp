@@ -2,32 +2,39 @@
 
 namespace quorate {
 
-void ViewPublisher::publish(const Digest& digest) {
+void ViewPublisher::publish(AppliedReport own, std::optional<Error> write_refusal) {
   const std::lock_guard lock(view_mutex_);
-  view_.state = health_.state();
-  view_.detail = health_.detail();
-  view_.mode = cluster_.mode;
-  view_.applied = cluster_.applied;
-  view_.digest = digest;
-  // A node that has just joined has old content, or none. It serves once it is a voter, because it
-  // must have caught up to become one.
-  const Member* self = cluster_.membership.find(node_.id());
-  const bool is_voter = self != nullptr && self->instance == node_.instance() && self->voter;
-  serves_ = health_.is_running() && cluster_.applied.index > 0 && is_voter;
+  static_cast<AppliedReport&>(view_) = std::move(own);
+  view_.write_refusal = std::move(write_refusal);
 }
 
-// Separate from publish(), which runs for every applied entry.
 void ViewPublisher::publish_reports() {
   const std::lock_guard lock(view_mutex_);
   view_.reports = cluster_.reports;
 }
 
-void ViewPublisher::publish_shortages(std::optional<Error> refusal, bool fetches_databases,
-                                      bool lacks_databases) {
-  const std::lock_guard lock(view_mutex_);
-  view_.write_refusal = std::move(refusal);
-  view_.fetches_databases = fetches_databases;
-  view_.lacks_databases = lacks_databases;
+void ViewPublisher::complete(AppliedReport& report) const {
+  const LogAnchor::Status anchor = anchor_.status();
+  report.applied = anchor.applied;
+  report.digest = anchor.digest;
+  report.doubt = anchor.doubt;
+  report.is_stopping = is_stopping_;
+  report.reaches_majority &= anchor.could_lead && !report.is_stopping;
+  if (report.state != NodeState::running && report.state != NodeState::repairing) return;
+  report.state = anchor.state;
+  if (!anchor.detail.empty())
+    report.detail = anchor.detail + (report.detail.empty() ? "" : " ") + report.detail;
+}
+
+void ViewPublisher::send_report() {
+  const NodeId leader = driver_.leadership().leader;
+  if (leader.empty() || leader == node_.id()) return;
+  const std::lock_guard sending(report_mutex_);
+  std::unique_lock lock(view_mutex_);
+  AppliedReport report = static_cast<const AppliedReport&>(view_);
+  lock.unlock();
+  complete(report);
+  node_.send(leader, std::move(report));
 }
 
 NodeView ViewPublisher::view() const {
@@ -36,12 +43,10 @@ NodeView ViewPublisher::view() const {
     const std::lock_guard lock(view_mutex_);
     view = view_;
   }
-  const ConsensusView consensus = consensus_.view();
+  complete(view);
+  const ConsensusView consensus = driver_.view();
   view.cluster_id = node_.cluster_id();
-  view.engine_name = node_.engine_name();
-  view.engine_version = node_.engine_version();
-  view.api_url = api_url_;
-  if (reserve_ != nullptr) view.free_bytes = reserve_->free_bytes();
+  view.mode = cluster_.mode;
   view.leadership = consensus.leadership;
   view.commit = consensus.commit;
   if (consensus.membership) view.membership = *consensus.membership;
@@ -49,8 +54,7 @@ NodeView ViewPublisher::view() const {
   for (const auto& [peer, known] : view.peers) {
     if (node_.reaches(peer)) view.followers[peer] = followers_.of(peer);
   }
-  view.is_stopping = is_stopping_;
-  view.now = log_thread_.now_us();
+  view.now = node_.now_us();
   return view;
 }
 

@@ -95,7 +95,6 @@ void WitnessNode::compact_below(const NodeId& leader, Index index) {
   const ConsensusDriver::View view = driver_->view();
   if (leader != view.leadership.leader) return;
   const Index surplus = surplus_below(view, options_.limits.witness_retain_bytes);
-  driver_->applied(view.commit);
   driver_->compact(std::min(std::max(index, surplus), view.commit));
 }
 
@@ -146,6 +145,12 @@ bool WitnessNode::has_caught_up() const {
          view.commit + kCaughtUpLag >= view.leader_commit;
 }
 
+std::shared_ptr<const ClusterSettings> WitnessNode::settings() const {
+  const std::shared_ptr<const Membership> membership = driver_->view().membership;
+  if (membership == nullptr) return nullptr;
+  return {membership, &membership->settings};
+}
+
 ClusterStatus WitnessNode::status() const {
   const ConsensusDriver::View view = driver_->view();
   ClusterStatus status{.cluster_id = options_.cluster_id,
@@ -154,6 +159,7 @@ ClusterStatus WitnessNode::status() const {
                        .leader = view.leadership.leader,
                        .source = id()};
   if (view.membership == nullptr) return status;
+  status.is_upgraded = view.membership->has_state;
   for (const Member& member : view.membership->members) {
     NodeStatus& node = status.nodes.emplace_back(status_of(member, view.leadership.leader));
     node.state = member.id == id() ? "running" : "unknown";

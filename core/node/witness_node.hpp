@@ -56,6 +56,7 @@ class WitnessNode final : public MessageReceiver, public Node, private Consensus
   bool has_caught_up() const override;
   const std::string& cluster_id() const override { return options_.cluster_id; }
   ClusterStatus status() const override;
+  std::shared_ptr<const ClusterSettings> settings() const override;
 
   // [any]
   ConsensusDriver::View consensus_view() const { return driver_->view(); }

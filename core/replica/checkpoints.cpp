@@ -17,19 +17,19 @@ bool Checkpoints::is_due() const {
   return unflushed_bytes_ >= flush_bytes || unflushed_entries_ >= limits.flush_entries;
 }
 
-bool Checkpoints::make() {
-  if (unflushed_entries_ == 0) return true;
+void Checkpoints::make(bool is_forced) {
+  if (unflushed_entries_ == 0 && !is_forced) return;
   unflushed_bytes_ = 0;
   unflushed_entries_ = 0;
-  if (!flush()) return false;
+  if (!flush()) return;
   // Before the last part of a batch, the database contains nothing of it, so the log is needed back
   // to the first part.
   if (!node_.keeps(Rule::keep_log_of_series))
     progress_.durable = std::max(progress_.durable, progress_.applied.index);
-  return true;
 }
 
 std::optional<Index> Checkpoints::flush() {
+  if (node_.keeps(Rule::flush_what_is_deferred) && !progress_.deferred.write()) return std::nullopt;
   const auto durable = engine_.flush();
   if (!durable) {
     // After a failed flush, this database must not be relied on. Once reopened, it trusts only what

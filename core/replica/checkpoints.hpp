@@ -1,6 +1,6 @@
 // Makes one database durable from time to time, so that the log can be compacted.
 //
-// Threads: the writer thread. Flushes block it, and one that fails takes the node down.
+// Threads: the writer thread. Flushes block it, and one that fails takes the lane down.
 #pragma once
 
 #include <cstddef>
@@ -22,8 +22,8 @@ class Checkpoints {
   // Counts an entry that is about to be applied.
   void note(const Entry& entry);
   bool is_due() const;
-  // Flushes, unless no entry has come since the last checkpoint. Returns false if that fails.
-  bool make();
+  // Flushes, unless no entry has come since the last checkpoint and it is not forced.
+  void make(bool is_forced);
   // Flushes in any case. Returns the index up to which the database is durable, or nullopt if the
   // flush fails.
   std::optional<Index> flush();

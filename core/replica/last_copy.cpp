@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "core/storage/lost_accounts.hpp"
+
 namespace quorate {
 namespace {
 
@@ -27,29 +29,29 @@ bool LastCopy::is_here() const {
          });
 }
 
-bool LastCopy::is_only_data_node() const {
-  return std::ranges::all_of(cluster_.membership.members, [this](const Member& member) {
-    return member.witness || member.id == node_.id();
+bool is_only_data_node(const Membership& membership, const NodeId& node) {
+  return std::ranges::all_of(membership.members, [&node](const Member& member) {
+    return member.witness || member.id == node;
   });
 }
 
-void LastCopy::use() {
+void LastCopy::use(const Accounts* accounts) {
   if (!fits_log_) {
     return health_.explain(
         NodeHealth::Topic::snapshot,
         "No node has a copy that the log can continue. Put one back, or run `quorate recover`.");
   }
   if (engine_.format() == ContentFormat::rows) return reopen(ErrorCode::node_unavailable);
-  if (is_only_data_node() && pages_ != Pages::unusable) {
+  if (is_only_data_node(cluster_.membership, node_.id()) && pages_ != Pages::unusable) {
     // The entries that it still lacks fit the copy only as long as it is not trusted anew. So that
     // waits, unless the engine would refuse them anyway.
-    return engine_.check_health() ? reopen(ErrorCode::quarantined) : trust_and_reopen();
+    return engine_.check_health() ? reopen(ErrorCode::quarantined) : trust_and_reopen(accounts);
   }
   switch (pages_) {
     case Pages::unknown: return check_pages();
     case Pages::being_checked:
     case Pages::unusable: return;
-    case Pages::sound: return trust_and_reopen();
+    case Pages::sound: return trust_and_reopen(accounts);
     case Pages::damaged:
       return health_.explain(
           NodeHealth::Topic::snapshot,
@@ -66,8 +68,8 @@ void LastCopy::check_pages() {
   });
 }
 
-void LastCopy::trust_and_reopen() {
-  const Result<void> trusted = engine_.trust_content();
+void LastCopy::trust_and_reopen(const Accounts* accounts) {
+  const Result<void> trusted = trust_with_accounts(engine_, accounts, cluster_.membership);
   if (trusted) return reopen(ErrorCode::node_unavailable);
   if (trusted.error().code != ErrorCode::corrupt) return health_.go_down(trusted.error());
   pages_ = Pages::unusable;

@@ -5,6 +5,7 @@
 // Threads: the writer thread; the copy is checked on the reader executor.
 #pragma once
 
+#include "core/cluster/accounts.hpp"
 #include "core/host/cluster_state.hpp"
 #include "core/host/node_health.hpp"
 #include "core/host/node_runtime.hpp"
@@ -12,6 +13,8 @@
 #include "core/storage/engine_replica.hpp"
 
 namespace quorate {
+
+bool is_only_data_node(const Membership& membership, const NodeId& node);
 
 class LastCopy {
  public:
@@ -28,15 +31,15 @@ class LastCopy {
   // On a leader without trusted content: whether all other data nodes report the same. One that
   // cannot be asked may have better content.
   bool is_here() const;
-  // Has the node reopened with its own copy, or tells the operator why that is not possible.
-  void use();
+  // Has the lane reopened with its own copy, or tells the operator why that is not possible.
+  // See trust_with_accounts() for `accounts`.
+  void use(const Accounts* accounts);
 
  private:
   enum class Pages : std::uint8_t { unknown, being_checked, sound, damaged, unusable };
 
-  bool is_only_data_node() const;
   void check_pages();
-  void trust_and_reopen();
+  void trust_and_reopen(const Accounts* accounts);
   void reopen(ErrorCode code) const;
 
   const NodeRuntime& node_;

@@ -3,6 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/replica/last_copy.hpp"
+#include "core/runtime/contention.hpp"
+
 namespace quorate {
 
 namespace {
@@ -17,12 +20,13 @@ constexpr std::int64_t kMostRestUs = 10'000'000;
 bool LogApplier::apply_decided() {
   while (!progress_.to_apply.empty() && health_.is_running() && !node_.is_stopped() &&
          !rereads_parts_ && node_.now_us() >= retry_us_) {
+    if (!write_deferred_if_due()) return health_.is_running();
     const Entry entry = progress_.to_apply.front();
     if (decider_.waits_for_followers(entry)) return true;
     if (!held_ || !space_.awaits_space()) tried_us_ = node_.now_us();
     Result<bool> is_replaced = apply(entry);
     if (!is_replaced) {
-      if (waits_for_space(entry, is_replaced.error())) return true;
+      if (waits_for_space(entry.index, is_replaced.error())) return true;
       if (std::exchange(lacks_parts_, false)) {
         reread_parts(0);
         return true;
@@ -40,14 +44,45 @@ bool LogApplier::apply_decided() {
     }
     note_part(entry);
     progress_.own_index = entry.index;
-    progress_.applied = entry.position();
-    progress_.applied_index = progress_.applied.index;
     // Must come before any response, because the client's next request has to see this entry.
-    listener_.on_progress(progress_.applied);
+    move_to(entry.position());
     decider_.settle(entry);
   }
+  if (!write_deferred_if_due()) return health_.is_running();
   pass_others();
   return true;
+}
+
+void LogApplier::move_to(Position applied) {
+  progress_.applied = applied;
+  if (progress_.deferred.empty() || !node_.keeps(Rule::read_what_is_deferred))
+    progress_.applied_index = applied.index;
+  listener_.on_progress(applied);
+}
+
+bool LogApplier::defer(BatchRecord& record, Position position) {
+  // If another program changed the only copy, the batches would no longer fit it, and be lost.
+  if (is_only_data_node(cluster_.membership, node_.id())) return false;
+  const bool is_own = decider_.has_in_flight(record.id);
+  if (held_ || !progress_.deferred.add(record, position, is_own)) return false;
+  if (is_own && progress_.answered_index < position.index)
+    progress_.answered_index = position.index;
+  remember(record.id, std::move(record.transactions), record.mode, position);
+  return true;
+}
+
+bool LogApplier::write_deferred_if_due() {
+  DeferredBatches& deferred = progress_.deferred;
+  if (!deferred.is_due() || !health_.is_running()) return true;
+  if (node_.now_us() < retry_us_) return false;
+  tried_us_ = node_.now_us();
+  const Result<void> written = space_.awaits_space() ? deferred.retry() : deferred.write();
+  if (written) {
+    space_.note_applied();
+  } else if (!waits_for_space(deferred.last_index(), written.error())) {
+    health_.go_down(failure_to_apply(written.error(), deferred.last_index()));
+  }
+  return written.has_value();
 }
 
 void LogApplier::note_part(const Entry& entry) {
@@ -66,21 +101,19 @@ void LogApplier::pass_others() {
     parts_.clear();
     if (held_ && held_->is_in_log) held_.release();
   }
-  progress_.applied = passed;
-  progress_.applied_index = passed.index;
-  listener_.on_progress(passed);
+  move_to(passed);
   decider_.pass(passed);
 }
 
-bool LogApplier::waits_for_space(const Entry& entry, const Error& why) {
-  const bool is_open = engine_.get_version().index < entry.index;
+bool LogApplier::waits_for_space(Index index, const Error& why) {
+  const bool is_open = engine_.get_version().index < index;
   if (!is_open || !space_.waits_for_space(why)) return false;
   const std::int64_t now = node_.now_us();
   retry_us_ = now + std::clamp(kRestFactor * (now - tried_us_), kLeastRestUs, kMostRestUs);
   return true;
 }
 
-// The new content is ready, and this node is reopened to install it. Until then, the entry does not
+// The new content is ready, and the lane is reopened to install it. Until then, the entry does not
 // count as applied here: reads that wait for its index must not see the old content.
 void LogApplier::install_replacement(const Entry& entry) {
   decider_.settle(entry);
@@ -93,6 +126,9 @@ void LogApplier::install_replacement(const Entry& entry) {
 
 Result<bool> LogApplier::apply(const Entry& entry) {
   checkpoints_.note(entry);
+  if (entry.kind != EntryKind::batch) {
+    if (auto written = progress_.deferred.write(); !written) return fail(written);
+  }
   if (entry.kind == EntryKind::restore) {
     const auto record = decode_restore(*entry.payload);
     if (!record) return fail(record);
@@ -112,20 +148,10 @@ Result<void> LogApplier::apply_kept(const Entry& entry) {
     case EntryKind::batch: return apply_batch(entry);
     case EntryKind::catalog: break;
     case EntryKind::noop:
-    case EntryKind::restore: return apply_empty(entry, {});
-    case EntryKind::membership: return apply_membership(entry, *change);
-    case EntryKind::mode: {
-      auto result = apply_empty(entry, *change);
-      if (result) listener_.on_mode(*change->mode);
-      return result;
-    }
-    case EntryKind::accounts: {
-      auto accounts = decode_accounts(*entry.payload, *accounts_.current());
-      if (!accounts) return fail(accounts);
-      auto result = apply_empty(entry, *change);
-      if (result) listener_.on_accounts(std::move(*accounts));
-      return result;
-    }
+    case EntryKind::restore:
+    case EntryKind::membership:
+    case EntryKind::mode:
+    case EntryKind::accounts: return apply_empty(entry, *change);
     case EntryKind::barrier: {
       const auto barrier = decode_barrier(*entry.payload);
       if (!barrier) return fail(barrier);
@@ -136,13 +162,6 @@ Result<void> LogApplier::apply_kept(const Entry& entry) {
   }
   return fail(ErrorCode::corrupt,
               "entry " + std::to_string(entry.index) + " is of an unknown kind");
-}
-
-Result<void> LogApplier::apply_membership(const Entry& entry, const MetaChange& change) {
-  auto result = apply_empty(entry, change);
-  if (!result) return result;
-  listener_.on_membership(*change.membership);
-  return {};
 }
 
 // Applies an entry that is not part of a batch. This discards the batch that is held, if any.
@@ -156,6 +175,8 @@ Result<void> LogApplier::apply_empty(const Entry& entry, const MetaChange& chang
 Result<void> LogApplier::apply_batch(const Entry& entry) {
   auto record = decode_batch(*entry.payload);
   if (!record) return fail(record);
+  process_contention.note(node_.database());
+  if (defer(*record, entry.position())) return {};
   const bool is_last = record->is_last;
   const bool is_held = held_ && held_->parts > record->part &&
                        (held_->id == record->id || !node_.keeps(Rule::match_held_batch));
@@ -187,7 +208,7 @@ void LogApplier::reread_parts(std::size_t next) {
     node_.post([this, next, part = std::move(part)] {
       if (!health_.is_running()) return;
       if (auto held = apply_batch(part); !held) {
-        if (!waits_for_space(part, held.error()))
+        if (!waits_for_space(part.index, held.error()))
           return health_.go_down(failure_to_apply(held.error(), part.index));
         rereads_parts_ = false;
         return;
@@ -204,12 +225,16 @@ Result<void> LogApplier::commit_held(const Entry& entry) {
     for (KnownTransaction& transaction : held.transactions) transaction.key.reset();
   }
   auto done = held.commit(entry.position());
-  if (done) outcomes_.forget_refusals(held.transactions, entry.index);
-  if (done) outcomes_.note_commits(held.transactions);
-  if (done && !decider_.has_in_flight(held.id))
-    outcomes_.remember(std::move(held.transactions), held.mode, entry.position());
+  if (done) remember(held.id, std::move(held.transactions), held.mode, entry.position());
   held_.release();
   return done;
+}
+
+void LogApplier::remember(BatchId id, std::vector<KnownTransaction> transactions,
+                          ConsistencyMode mode, Position position) {
+  outcomes_.forget_refusals(transactions, position.index);
+  outcomes_.note_commits(transactions);
+  if (!decider_.has_in_flight(id)) outcomes_.remember(std::move(transactions), mode, position);
 }
 
 void LogApplier::handle(const NodeId& from, PrepareRequest& request) {

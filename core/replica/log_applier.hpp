@@ -9,7 +9,6 @@
 
 #include "core/host/cluster_state.hpp"
 #include "core/host/consensus.hpp"
-#include "core/host/node_accounts.hpp"
 #include "core/host/node_health.hpp"
 #include "core/host/node_loop.hpp"
 #include "core/host/node_runtime.hpp"
@@ -28,14 +27,13 @@ namespace quorate {
 
 class LogApplier {
  public:
-  LogApplier(const NodeRuntime& node, const ClusterState& cluster, const NodeAccounts& accounts,
-             NodeHealth& health, Consensus& consensus, NodeLoop& loop, ReplicaListener& listener,
+  LogApplier(const NodeRuntime& node, const ClusterState& cluster, NodeHealth& health,
+             Consensus& consensus, NodeLoop& loop, ReplicaListener& listener,
              SpaceForEntries& space, EngineReplica& engine, ReplicaProgress& progress,
              BatchHolder& held, OutcomeLookup& outcomes, ReplicaVerifier& verifier,
              ReplicaRestore& restore, Checkpoints& checkpoints, BatchDecider& decider)
       : node_(node),
         cluster_(cluster),
-        accounts_(accounts),
         health_(health),
         consensus_(consensus),
         loop_(loop),
@@ -65,7 +63,8 @@ class LogApplier {
     return parts_.empty() ? std::nullopt : std::optional(parts_.front().index);
   }
   bool is_idle() const {
-    return progress_.to_apply.empty() && !held_ && parts_.empty() && !waiting_prepare_;
+    return progress_.to_apply.empty() && progress_.deferred.empty() && !held_ && parts_.empty() &&
+           !waiting_prepare_;
   }
 
  private:
@@ -75,8 +74,13 @@ class LogApplier {
   Result<void> apply_kept(const Entry& entry);
   Result<void> apply_empty(const Entry& entry, const MetaChange& change);
   Result<void> apply_batch(const Entry& entry);
-  Result<void> apply_membership(const Entry& entry, const MetaChange& change);
-  bool waits_for_space(const Entry& entry, const Error& why);
+  bool defer(BatchRecord& record, Position position);
+  // Returns false if they are due and stay unwritten. The node may then have gone down.
+  bool write_deferred_if_due();
+  void move_to(Position applied);
+  void remember(BatchId id, std::vector<KnownTransaction> transactions, ConsistencyMode mode,
+                Position position);
+  bool waits_for_space(Index index, const Error& why);
   void note_part(const Entry& entry);
   void pass_others();
   void reread_parts(std::size_t next);
@@ -85,7 +89,6 @@ class LogApplier {
 
   const NodeRuntime& node_;
   const ClusterState& cluster_;
-  const NodeAccounts& accounts_;
   NodeHealth& health_;
   Consensus& consensus_;
   NodeLoop& loop_;

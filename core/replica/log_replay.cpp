@@ -51,13 +51,4 @@ Result<void> replay_entries(EntryRange range, LogStore& log, EngineReplica& engi
   return {};
 }
 
-Result<void> replay_entries(std::span<const Entry> entries, EngineReplica& engine,
-                            DatabaseId database) {
-  LogReplay replay(engine, database);
-  for (const Entry& entry : entries) {
-    if (auto done = replay.add(entry); !done) return done;
-  }
-  return {};
-}
-
 }  // namespace quorate

@@ -1,8 +1,6 @@
 // Brings the parts of an engine to one position after a crash, before its node starts.
 #pragma once
 
-#include <span>
-
 #include "core/consensus/log_store.hpp"
 #include "core/storage/engine_replica.hpp"
 #include "core/writing/held_batch.hpp"
@@ -30,8 +28,5 @@ class LogReplay {
 // Replays these entries of `main`. The log must have them all. Reads a bounded amount at a time.
 // Errors: those of LogReplay::add() and LogStore::read().
 Result<void> replay_entries(EntryRange range, LogStore& log, EngineReplica& engine);
-// The same for entries in memory.
-Result<void> replay_entries(std::span<const Entry> entries, EngineReplica& engine,
-                            DatabaseId database = kMainDatabase);
 
 }  // namespace quorate

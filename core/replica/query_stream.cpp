@@ -45,6 +45,7 @@ struct QueryStream::State : std::enable_shared_from_this<State> {
   std::string node;
   ResultHead head;
   std::int64_t chunk_time_us = 0;
+  std::int64_t opened_us = 0;
   std::int64_t expires_us = 0;
 
   // Guards everything below.
@@ -182,7 +183,8 @@ Result<std::unique_ptr<QueryStream>> QueryStreams::open(Query query) {
   state->head = counted->head();
   state->chunk_time_us = to_us(limits_.statement_time);
   if (own_time_ms != 0) state->time_left_us = own_time_ms * 1'000;
-  state->expires_us = readers_.now_us() + to_us(limits_.stream_time);
+  state->opened_us = readers_.now_us();
+  state->expires_us = state->opened_us + to_us(limits_.stream_time);
   state->readers = &readers_;
   state->on_failure = on_failure_;
   state->first_chunk_us = first_chunk_us;
@@ -199,8 +201,7 @@ void QueryStreams::end_expired(std::int64_t now_us, bool is_disk_full) {
   for (const auto& weak : streams_) {
     const auto stream = weak.lock();
     if (!stream) continue;
-    const std::int64_t began_us = stream->expires_us - to_us(limits_.stream_time);
-    if (is_disk_full && began_us + kFullDiskUs <= now_us) {
+    if (is_disk_full && stream->opened_us + kFullDiskUs <= now_us) {
       stream->end({.code = ErrorCode::overloaded,
                    .message = "The disk is nearly full, so the database cannot preserve for long "
                               "what a stream sees."});
@@ -209,7 +210,7 @@ void QueryStreams::end_expired(std::int64_t now_us, bool is_disk_full) {
     if (stream->expires_us > now_us) continue;
     stream->end({.code = ErrorCode::statement_timeout,
                  .message = "The stream lasted longer than " +
-                            std::to_string(limits_.stream_time.count()) +
+                            std::to_string((stream->expires_us - stream->opened_us) / 1'000) +
                             " ms. Read faster, or page by key."});
   }
 }

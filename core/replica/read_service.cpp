@@ -63,12 +63,11 @@ std::optional<Result<QueryResult>> read_at_once_with(Reader& reader, const Query
   return to_rows(*schema, query);
 }
 
-// Only the node has stopped, for example to put restored content in place. The process may go on.
-Error interrupted(const NodeRuntime& node) {
+// Only the lane has stopped, for example to put restored content in place. The process may go on.
+Error interrupted() {
   return {.code = ErrorCode::node_unavailable,
           .message = "The node stopped before the query was done. Retry shortly.",
-          .reason = node.database() == kMainDatabase ? ErrorReason::none
-                                                     : ErrorReason::database_not_open};
+          .reason = ErrorReason::database_not_open};
 }
 
 template <typename T>
@@ -81,6 +80,13 @@ constexpr std::int64_t kCopyPatienceUs = 1'000'000;
 constexpr std::size_t kMaxIdleReaders = 16;
 
 }  // namespace
+
+Error stale_read(const NodeId& node, Index applied, Index wanted, bool is_disk_full) {
+  return {.code = ErrorCode::stale_read,
+          .message = "Node " + node + " has applied index " + std::to_string(applied) +
+                     " and did not reach " + std::to_string(wanted) + " in time." +
+                     (is_disk_full ? " Its disk is full. Free some disk space." : "")};
+}
 
 ReadService::ReadService(const NodeRuntime& node, const NodeAccounts& accounts,
                          const NodeHealth& health, const StallWatch& stall_watch,
@@ -100,7 +106,7 @@ ReadService::ReadService(const NodeRuntime& node, const NodeAccounts& accounts,
 
 Index ReadService::known_to_clients(Index min_index) const {
   if (!node_.keeps(Rule::read_what_was_answered)) return min_index;
-  return std::max<Index>(min_index, progress_.answered_index);
+  return std::max<Index>({min_index, progress_.answered_index, progress_.deferred.note_read()});
 }
 
 template <typename T>
@@ -183,6 +189,15 @@ void ReadService::backup(std::filesystem::path target, CopyKind kind, Done<Posit
                });
 }
 
+void ReadService::stream_snapshot(const std::shared_ptr<SnapshotPipe>& pipe, bool yields) {
+  when_applied(progress_.deferred.note_read(), node_.now_us() + kCopyPatienceUs,
+               [this, pipe, yields](const Result<void>& reached) {
+                 if (!reached && reached.error().code != ErrorCode::stale_read)
+                   return pipe->end(reached);
+                 snapshot_streamer_.start(pipe, yields);
+               });
+}
+
 void ReadService::when_applied(Index index, std::int64_t deadline_us, Done<void> then) {
   if (progress_.applied_index < index) {
     const std::lock_guard lock(waiters_mutex_);
@@ -190,6 +205,7 @@ void ReadService::when_applied(Index index, std::int64_t deadline_us, Done<void>
     // moved.
     if (progress_.applied_index < index) {
       waiters_.emplace(index, Waiter{.deadline_us = deadline_us, .then = std::move(then)});
+      progress_.deferred.note_read();
       return;
     }
   }
@@ -200,10 +216,11 @@ void ReadService::wake() {
   std::vector<Waiter> ready;
   {
     const std::lock_guard lock(waiters_mutex_);
-    const auto end = waiters_.upper_bound(progress_.applied.index);
+    const auto end = waiters_.upper_bound(progress_.applied_index);
     for (auto waiter = waiters_.begin(); waiter != end; ++waiter)
       ready.push_back(std::move(waiter->second));
     waiters_.erase(waiters_.begin(), end);
+    if (!waiters_.empty()) progress_.deferred.note_read();
   }
   for (Waiter& waiter : ready) waiter.then({});
 }
@@ -219,15 +236,9 @@ void ReadService::expire(std::int64_t now_us, bool is_disk_full) {
     }
   }
   for (auto& [index, waiter] : late) {
-    if (waiter.deadline_us > now_us) {
-      waiter.then(fail(interrupted(node_)));
-      continue;
-    }
-    std::string why = "Node " + node_.id() + " has applied index " +
-                      std::to_string(progress_.applied.index) + " and did not reach " +
-                      std::to_string(index) + " in time.";
-    if (is_disk_full) why += " Its disk is full. Free some disk space.";
-    waiter.then(fail(ErrorCode::stale_read, std::move(why)));
+    waiter.then(fail(waiter.deadline_us > now_us
+                         ? interrupted()
+                         : stale_read(node_.id(), progress_.applied_index, index, is_disk_full)));
   }
   snapshot_streamer_.expire(now_us, is_disk_full);
   streams_.end_expired(now_us, is_disk_full);
@@ -251,7 +262,7 @@ void ReadService::give_back_pinned(std::unique_ptr<Reader> reader) {
 }
 
 void ReadService::fail_all() {
-  for (auto& [index, waiter] : std::exchange(waiters_, {})) waiter.then(fail(interrupted(node_)));
+  for (auto& [index, waiter] : std::exchange(waiters_, {})) waiter.then(fail(interrupted()));
 }
 
 Result<QueryResponse> ReadService::run_query(Query& query) {
@@ -265,7 +276,7 @@ Result<QueryResponse> ReadService::run_query(Query& query) {
   query.moment == 0
       ? give_back_reader(std::move(*reader))
       : give_back_pinned(moments_.keep(query.moment, std::move(*reader), node_.readers().now_us()));
-  if (!result && result.error().code == ErrorCode::shutting_down) return fail(interrupted(node_));
+  if (!result && result.error().code == ErrorCode::shutting_down) return fail(interrupted());
   if (!result) return fail(result);
   return QueryResponse{.result = std::move(*result), .node = node_.id()};
 }

@@ -52,7 +52,8 @@ class ReadService {
   // [any] Copies the content into a new file, see EngineFiles::backup(). If the node goes
   // down, `done` may never be called.
   void backup(std::filesystem::path target, CopyKind kind, Done<Position> done);
-  SnapshotStreamer& snapshot_streamer() { return snapshot_streamer_; }
+  // [any] See SnapshotStreamer::start().
+  void stream_snapshot(const std::shared_ptr<SnapshotPipe>& pipe, bool yields);
 
   // [any] Calls `then` once the index is applied here. Error: stale_read.
   void when_applied(Index index, std::int64_t deadline_us, Done<void> then);
@@ -123,5 +124,8 @@ class ReadService {
   // Guarded by readers_mutex_.
   std::vector<IdleReader> idle_readers_;
 };
+
+// The error for a read whose deadline has passed while it waited for an index.
+Error stale_read(const NodeId& node, Index applied, Index wanted, bool is_disk_full);
 
 }  // namespace quorate

@@ -1,8 +1,5 @@
 #include "core/replica/replica.hpp"
 
-#include <algorithm>
-#include <iterator>
-
 namespace quorate {
 namespace {
 
@@ -16,11 +13,19 @@ Replica::Replica(const ReplicaHost& host, ReplicaOptions options, const ReplicaS
       engine_(std::move(options.engine)),
       store_(std::move(options.snapshots)),
       memory_(std::move(options.outcomes)),
-      progress_{.applied = start.applied,
+      deferred_(host.node, host.loop,
+                options.may_defer ? dynamic_cast<GroupCommitter*>(engine_.get()) : nullptr,
+                host.reserve,
+                [this] {
+                  progress_.applied_index = progress_.applied.index;
+                  reads_.wake();
+                }),
+      progress_{.deferred = deferred_,
+                .applied = start.applied,
                 .applied_index = start.applied.index,
                 .own_index = start.applied.index,
                 .durable = start.log_base},
-      held_(host.node, *engine_),
+      held_(host.node, *engine_, deferred_),
       outcomes_(host.node, host.cluster, *engine_, progress_, *memory_, start.outcomes_from,
                 start.term),
       verifier_(host.node, host.cluster, host.health, host.router, host.listener, *engine_,
@@ -28,8 +33,8 @@ Replica::Replica(const ReplicaHost& host, ReplicaOptions options, const ReplicaS
       reads_(host.node, host.accounts, host.health, host.stall_watch, *engine_, *engine_,
              dynamic_cast<SnapshotSource*>(engine_.get()), progress_, verifier_),
       last_copy_(host.node, host.cluster, host.health, *engine_, *engine_, start.fits_log),
-      snapshots_(host.node, host.cluster, host.health, host.consensus, host.reserve, *engine_,
-                 *store_, progress_, verifier_, last_copy_, options.repair),
+      snapshots_(host.node, host.health, host.consensus, host.reserve, *engine_, *store_, progress_,
+                 verifier_),
       restore_(host.node, host.cluster, host.router, *engine_, *engine_, *store_, held_, outcomes_),
       checkpoints_(host.node, host.health, *engine_, progress_),
       writes_(host, {.draft = *engine_,
@@ -40,12 +45,12 @@ Replica::Replica(const ReplicaHost& host, ReplicaOptions options, const ReplicaS
                      .restore_gate = restore_,
                      .part_bytes = options.part_bytes,
                      .writer_cpu_us = std::move(options.writer_cpu_us)}),
-      applier_(host.node, host.cluster, host.accounts, host.health, host.consensus, host.loop,
-               host.listener, host.entry_space, *engine_, progress_, held_, outcomes_, verifier_,
-               restore_, checkpoints_, writes_.decider()) {
+      applier_(host.node, host.cluster, host.health, host.consensus, host.loop, host.listener,
+               host.entry_space, *engine_, progress_, held_, outcomes_, verifier_, restore_,
+               checkpoints_, writes_.decider()) {
   if (options.is_altered) verifier_.doubt_copies();
   // A lane reports only when it has a reason, and its last report may say that it has no copy.
-  if (options.copied_at != 0 && node_.database() != kMainDatabase) progress_.report_due = true;
+  if (options.copied_at != 0) progress_.report_due = true;
 }
 
 void Replica::submit_noop() {
@@ -64,8 +69,10 @@ Result<WriteReceipt> Replica::outcome_of_copies(const WriteCall& call, Term term
   return outcomes_.outcome_of_copies(call, term, writes_.is_in_flight(call.transaction.id));
 }
 
-void Replica::take_committed(std::vector<Entry> entries) {
-  std::ranges::move(entries, std::back_inserter(progress_.to_apply));
+bool Replica::use_last_copy(const Accounts* accounts) {
+  const bool is_here = last_copy_.is_here();
+  if (is_here) last_copy_.use(accounts);
+  return is_here;
 }
 
 void Replica::answer_before_applying() {

@@ -1,9 +1,9 @@
 // Holds one database on one node: its engine, its writes and their outcomes, its reads and its
-// checks. It reaches its node only through ReplicaHost, and has no loop of its own: the node calls
+// checks. It reaches its node only through ReplicaHost, and has no loop of its own: its lane calls
 // it with entries, messages and the time.
 //
 // Threads: members marked [any] may be called from any thread and return immediately, the others
-// only on the writer thread. Most of those may take the node down.
+// only on the writer thread. Most of those may take the lane down.
 #pragma once
 
 #include <cstddef>
@@ -11,10 +11,12 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
 #include "core/host/replica_host.hpp"
+#include "core/replica/last_copy.hpp"
 #include "core/replica/log_applier.hpp"
 #include "core/replica/read_service.hpp"
 #include "core/replica/replica_opening.hpp"
@@ -25,12 +27,11 @@ namespace quorate {
 
 class Replica {
  public:
-  // `options` and `start` are as load_replica() has left them.
   Replica(const ReplicaHost& host, ReplicaOptions options, const ReplicaStart& start);
 
   // --- state ---
 
-  // [any]
+  // [any] See ReplicaProgress::applied_index.
   Index applied_index() const { return progress_.applied_index; }
   // [any] See ReplicaProgress::own_index.
   Index own_index() const { return progress_.own_index; }
@@ -38,7 +39,9 @@ class Replica {
   Index durable() const { return progress_.durable; }
   // The last entry that has changed the engine.
   Index stored_index() const { return engine_->get_version().index; }
-  std::uint64_t size_bytes() const { return engine_->size_bytes(); }
+  std::uint64_t size_bytes() const {
+    return deferred_.empty() ? engine_->size_bytes() : deferred_.database_bytes();
+  }
   // See LogApplier::unfinished_from().
   std::optional<Index> unfinished_from() const { return applier_.unfinished_from(); }
   // Whether no write is queued or undecided. The write lock may be held.
@@ -76,22 +79,22 @@ class Replica {
   }
   // See OutcomeLookup::outcome_of_copies().
   Result<WriteReceipt> outcome_of_copies(const WriteCall& call, Term term) const;
-  // See WritePipeline::confirm().
-  void confirm(Submission submission, Result<WriteReceipt> answer) {
-    writes_.confirm(std::move(submission), std::move(answer));
-  }
 
   // --- the log ---
 
   // Takes committed entries, in log order.
-  void take_committed(std::vector<Entry> entries);
+  void take_committed(Entry entry) { progress_.to_apply.push_back(std::move(entry)); }
   // Notes that the log has no further entries of this database up to this position.
   void pass(Position position) { progress_.passed = position; }
   bool has_entries() const { return !progress_.to_apply.empty(); }
   // Responds to the clients of the last entry taken, if they need not wait until it is applied.
   void answer_before_applying();
-  // Applies as many as possible now. Returns false if the node has gone down.
+  // Applies as many as possible now. Returns false if the lane has gone down.
   bool apply_decided() { return applier_.apply_decided(); }
+  // Writes the deferred batches now. If that fails, the next apply_decided() deals with it.
+  void write_deferred() { std::ignore = deferred_.write(); }
+  // [any] Has them written soon.
+  void hurry_deferred() { deferred_.note_read(); }
   // Resumes the reads and prepare requests that have waited for what is applied by now.
   void resume_waiting();
   // Runs queued transactions and closes batches, as far as possible now.
@@ -102,7 +105,7 @@ class Replica {
   // --- disk space; see Checkpoints ---
 
   bool is_checkpoint_due() const { return checkpoints_.is_due(); }
-  bool checkpoint() { return checkpoints_.make(); }
+  void checkpoint(bool is_forced) { checkpoints_.make(is_forced); }
   std::optional<Index> flush() { return checkpoints_.flush(); }
   // See SnapshotTransfer::log_needed_from().
   std::optional<Index> log_needed_from() const { return snapshots_.log_needed_from(); }
@@ -119,8 +122,15 @@ class Replica {
   void handle(const NodeId& from, ContentReport& report) { verifier_.handle(from, report); }
   void handle(const NodeId& from, SnapshotRequest& request) { snapshots_.handle(from, request); }
   void handle(const NodeId& from, SnapshotChunk& chunk) { snapshots_.handle(from, chunk); }
-  // See SnapshotTransfer::fetch().
-  void fetch_snapshot(const NodeId& source, Index at_least) { snapshots_.fetch(source, at_least); }
+  // See SnapshotTransfer for these three.
+  void fetch_snapshot(const NodeId& source, Index at_least, bool is_beyond_log) {
+    snapshots_.fetch(source, at_least, is_beyond_log);
+  }
+  Index received_index() const { return snapshots_.received_index(); }
+  bool has_begun_snapshot() { return snapshots_.has_begun_one(); }
+  // Returns false if another node may have a better copy, see LastCopy.
+  bool use_last_copy(const Accounts* accounts);
+  void doubt_copies() { verifier_.doubt_copies(); }
   void on_come_up(const NodeId& node) { writes_.decider().on_report(node); }
   void on_unreachable(const NodeId& node);
 
@@ -135,7 +145,7 @@ class Replica {
   // [consensus thread] See CulpritWatch::check().
   bool check_culprit(bool is_stalled) { return writes_.culprits().check(is_stalled); }
 
-  // --- periodic work, in the order of the node's sweep ---
+  // --- periodic work, in the order of the lane's sweep ---
 
   void expire_queued(std::int64_t now_us) { writes_.expire_queued(now_us); }
   // Comparisons count as reads.
@@ -153,7 +163,7 @@ class Replica {
 
   // [any] Interrupts all reads, and ends all streams.
   void stop(const Error& why);
-  // The node has gone down: drops what is not applied, and returns or fails every write.
+  // The lane has gone down: drops what is not applied, and returns or fails every write.
   void abandon_writes();
   // Once the executors have stopped: fails the writes in flight, and returns those that can be
   // retried on another node.
@@ -173,6 +183,7 @@ class Replica {
   const std::unique_ptr<ReplicatedEngine> engine_;
   const std::unique_ptr<SnapshotStore> store_;
   const std::shared_ptr<OutcomeMemory> memory_;
+  DeferredBatches deferred_;
   ReplicaProgress progress_;
   BatchHolder held_;
 

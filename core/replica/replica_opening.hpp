@@ -26,6 +26,8 @@ struct ReplicaOptions {
   bool is_altered = false;
   // The database is the only copy, and counts as right even where it does not match its checksums.
   bool trusts_content = false;
+  // See DeferredBatches. Not for `main`, whose position and digest the node reports as a pair.
+  bool may_defer = false;
   // Set by load_replica(), see ContentReport::copied_at.
   Index copied_at = 0;
   // Size of the changes that one log entry holds, approximately.
@@ -33,6 +35,14 @@ struct ReplicaOptions {
   std::shared_ptr<OutcomeMemory> outcomes = std::make_shared<OutcomeMemory>();
   // Tests only. Stands for the CPU time of the writer thread.
   std::function<std::int64_t()> writer_cpu_us = {};
+};
+
+// Lets the lane of `main` be reopened while its node runs. Both calls block.
+struct MainFiles {
+  // Sets the engine, which has a meta, the snapshots, and `repair` if they are not trusted.
+  std::function<Result<void>(ReplicaOptions&)> open = {};
+  // Records why the files are not trusted, for the next start too. Empty: they are.
+  std::function<void(const std::string& why)> distrust = {};
 };
 
 // Where a replica resumes.
@@ -65,9 +75,10 @@ struct OpenedReplica {
 // unusable, and is deleted).
 Result<bool> restore_completed(ReplicaOptions& options);
 
-// For `main`. Installs a completely received snapshot, if there is one, then reads the engine's
-// metadata and the log, and replays what a crash has left missing in parts of the engine. Blocks.
-// Errors: io_error, corrupt (also if the log is older than the database), disk_full.
+// For a node that starts, and its `main`. Installs a completely received snapshot, if there is one,
+// then reads the engine's metadata and the log, and replays what a crash has left missing in parts
+// of the engine. Blocks. Errors: io_error, corrupt (also if the log is older than the database),
+// disk_full.
 Result<OpenedReplica> load_replica(ReplicaOptions& options, LogStore& log, const NodeId& node,
                                    std::optional<Rule> broken);
 

@@ -70,7 +70,7 @@ std::optional<Result<WriteReceipt>> ReplicaRestore::outcome_of(const RestoreReco
   const auto is_whole = has_all_of(*record.end);
   if (!is_whole) return fail(is_whole);
   if (*is_whole) {
-    auto prepared = store_.prepare_replacement();
+    auto prepared = store_.prepare_replacement(files_, *record.end);
     if (prepared) return std::nullopt;
     return fail(prepared);
   }
@@ -95,7 +95,8 @@ Result<bool> ReplicaRestore::apply(const RestoreRecord& record, const Entry& ent
                 "Entry " + std::to_string(entry.index) +
                     " replaces the database with a file that this node has not received.");
   }
-  const auto replaced = replace_database(entry, *record.end);
+  held_.release();
+  const auto replaced = make_replacement(entry, *record.end, engine_, files_, store_);
   if (replaced) return true;
   if (is_own_failure(replaced.error().code)) return fail(replaced);
   // The sender was able to use the file, so this node is at fault.
@@ -135,19 +136,9 @@ void ReplicaRestore::maintain() {
                   .done = [](const Result<WriteReceipt>&) {}});
 }
 
-Result<void> ReplicaRestore::replace_database(const Entry& entry, const RestoreEnd& end) {
-  held_.release();
-  // The outcome is stored, so all nodes must name the same mode. Only `main` sees a change of the
-  // mode in the order of the log.
-  const auto mode =
-      node_.database() == kMainDatabase ? std::optional(cluster_.mode.load()) : std::nullopt;
-  return make_replacement(entry, end, mode, engine_, files_, store_);
-}
-
-Result<void> make_replacement(const Entry& entry, const RestoreEnd& end,
-                              std::optional<ConsistencyMode> mode, EngineReplica& engine,
+Result<void> make_replacement(const Entry& entry, const RestoreEnd& end, EngineReplica& engine,
                               EngineFiles& files, SnapshotStore& store) {
-  if (auto prepared = store.prepare_replacement(); !prepared) return prepared;
+  if (auto prepared = store.prepare_replacement(files, end); !prepared) return prepared;
   auto meta = engine.read_meta();
   if (!meta) return fail(meta);
   ClusterMeta next = **meta;
@@ -157,8 +148,7 @@ Result<void> make_replacement(const Entry& entry, const RestoreEnd& end,
   if (const auto clock_us = clock_of_restore(*entry.payload);
       clock_us && end.is_base && !end.is_switch)
     next.clock_us = clock_after(next.clock_us, *clock_us);
-  const WriteReceipt receipt{
-      .index = entry.index, .term = entry.term, .mode = mode.value_or(next.mode)};
+  const WriteReceipt receipt{.index = entry.index, .term = entry.term, .mode = next.mode};
   return store.complete_replacement(files, next, outcomes_of(end, receipt),
                                     end.is_base ? ContentFormat::pages : ContentFormat::rows);
 }

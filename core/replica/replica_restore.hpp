@@ -1,7 +1,7 @@
 // Replaces the database of all data nodes with a base. The base travels through the log in chunks,
 // which every data node stores beside its database. The last entry replaces the database on every
 // node at the same index: the base becomes a snapshot of that index, which is installed when the
-// node is reopened (SnapshotTransfer). So a majority has the base before the restore is committed,
+// lane is reopened (SnapshotTransfer). So a majority has the base before the restore is committed,
 // and a node that misses chunks gets a snapshot from the others. The sender has checked the file;
 // nodes only compare its digest. A record with neither bytes nor end discards an unfinished file.
 //
@@ -22,10 +22,9 @@
 
 namespace quorate {
 
-// Makes the store's complete snapshot of the file that this entry ends, which must be whole. `mode`
-// is the cluster's; nullopt for the one in the meta. Errors: those of the store.
-Result<void> make_replacement(const Entry& entry, const RestoreEnd& end,
-                              std::optional<ConsistencyMode> mode, EngineReplica& engine,
+// Makes the store's complete snapshot of the file that this entry ends, which must be whole.
+// Errors: those of the store.
+Result<void> make_replacement(const Entry& entry, const RestoreEnd& end, EngineReplica& engine,
                               EngineFiles& files, SnapshotStore& store);
 
 class ReplicaRestore final : public RestoreGate {
@@ -38,7 +37,7 @@ class ReplicaRestore final : public RestoreGate {
   // record may be proposed once the whole file is here.
   std::optional<Result<WriteReceipt>> outcome_of(const RestoreRecord& record) const override;
 
-  // Returns true if the new database is ready and the node must be reopened to install it, false if
+  // Returns true if the new database is ready and the lane must be reopened to install it, false if
   // the record was only a chunk.
   Result<bool> apply(const RestoreRecord& record, const Entry& entry);
 
@@ -49,7 +48,6 @@ class ReplicaRestore final : public RestoreGate {
   Result<bool> has_all_of(const RestoreEnd& end) const;
   Result<void> take_chunk(const RestoreRecord& chunk);
   void drop();
-  Result<void> replace_database(const Entry& entry, const RestoreEnd& end);
 
   const NodeRuntime& node_;
   const ClusterState& cluster_;

@@ -202,6 +202,7 @@ void ReplicaVerifier::note_failed_check(const Error& failure) {
 void ReplicaVerifier::trust_copy() {
   if (!must_trust_ || !cluster_.leads || progress_.applied.index < cluster_.leadership.term_start)
     return;
+  if (!progress_.deferred.write()) return;
   must_trust_ = false;
   const Result<void> trusted = engine_.trust_content();
   is_trusted_anew_ = true;

@@ -1,9 +1,9 @@
 #include "core/replica/snapshot_transfer.hpp"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
-#include "core/replica/witnessed_log.hpp"
 #include "core/wire/chunk_blocks.hpp"
 #include "core/wire/chunk_compression.hpp"
 
@@ -24,12 +24,8 @@ constexpr std::int64_t kAfterFailureUs = 1'000'000;
 
 }  // namespace
 
-void SnapshotTransfer::fetch(const NodeId& source, Index at_least) {
-  is_beyond_log_ = true;
-  begin_fetch(source, at_least);
-}
-
-void SnapshotTransfer::begin_fetch(const NodeId& source, Index at_least) {
+void SnapshotTransfer::fetch(const NodeId& source, Index at_least, bool is_beyond_log) {
+  is_beyond_log_ |= is_beyond_log;
   const std::int64_t now = node_.now_us();
   if (fetch_ && now - fetch_->progress_us < kStalledTransferUs) {
     fetch_->at_least = std::max(fetch_->at_least, at_least);
@@ -92,7 +88,6 @@ void SnapshotTransfer::send_request(SnapshotRequest request) {
 
 void SnapshotTransfer::maintain() {
   continue_fetch();
-  repair_if_possible();
   is_fetching_ = fetch_.has_value();
   // While the leader's log does not go back far enough, it says so all the time.
   const bool is_wanted = fetch_ || node_.now_us() - fetch_not_before_us_ < kAfterFailureUs;
@@ -118,20 +113,6 @@ void SnapshotTransfer::continue_fetch() {
   if (fetch_->info && fetch_->received == fetch_->info->total_bytes) return finish_fetch();
   if (now - fetch_->asked_us >= kAskAgainUs) fetch_->requested = fetch_->received;
   if (fetch_->info || now - fetch_->asked_us >= kAskAgainUs) request_chunks();
-}
-
-void SnapshotTransfer::repair_if_possible() {
-  if (health_.state() != NodeState::repairing || fetch_) return;
-  if (last_copy_.is_here()) return last_copy_.use();
-  const NodeId& leader = cluster_.leadership.leader;
-  // The lane of another database chooses its source itself.
-  if (leader.empty() || leader == node_.id() || node_.database() != kMainDatabase) return;
-  const ConsensusView consensus = consensus_.view();
-  // An older snapshot could lead to the same failure again. The leader's commit index is past the
-  // entry that failed here.
-  if (is_distrusted_ && repair_from_ == 0) repair_from_ = consensus.leader_commit;
-  if (is_distrusted_ && repair_from_ == 0) return;
-  begin_fetch(leader, std::max(consensus.base, repair_from_));
 }
 
 void SnapshotTransfer::abandon_fetch(const Error& why) {
@@ -209,17 +190,13 @@ Result<std::optional<std::string>> SnapshotTransfer::unpack(SnapshotChunk& chunk
   return whole;
 }
 
-bool SnapshotTransfer::awaits_log() const {
-  if (is_beyond_log_ || !node_.keeps(Rule::repair_within_log)) return false;
-  const ConsensusView view = consensus_.view();
-  return must_catch_up_by_log(*view.membership) && view.commit < fetch_->info->position.index;
-}
-
-// Makes the received snapshot ready to install. This happens when the node is reopened; until then,
-// its log and content stay as they are.
+// Makes the received snapshot ready to install. This happens when the lane is reopened.
 void SnapshotTransfer::finish_fetch() {
-  if (awaits_log()) return;
   const SnapshotInfo info = *fetch_->info;
+  fetch_->progress_us = node_.now_us();
+  if (!is_beyond_log_ && node_.keeps(Rule::repair_within_log) &&
+      consensus_.view().commit < info.position.index)
+    return;
   const std::uint64_t fetched = fetch_->fetched;
   fetch_.reset();
   if (health_.is_running() && progress_.applied.index >= info.position.index)
@@ -231,6 +208,7 @@ void SnapshotTransfer::finish_fetch() {
     return abandon_fetch({.code = ErrorCode::corrupt, .message = "its digest does not match."});
   }
   if (auto done = store_.complete(); !done) return abandon_fetch(done.error());
+  received_index_ = info.position.index;
   health_.go_down(NodeState::installing,
                   {.code = ErrorCode::node_unavailable,
                    .message = "Node " + node_.id() + " installs a snapshot of index " +
@@ -254,7 +232,9 @@ void SnapshotTransfer::handle(const NodeId& from, SnapshotRequest& request) {
   const auto answer = [&](std::optional<Error> refusal) {
     node_.send(from, SnapshotChunk{.token = request.token, .refusal = std::move(refusal)});
   };
-  if (!health_.is_running() || progress_.applied.index < request.at_least) {
+  // If this fails, the applied index stays behind.
+  if (health_.is_running()) std::ignore = progress_.deferred.write();
+  if (!health_.is_running() || progress_.applied_index < request.at_least) {
     return answer(Error{.code = ErrorCode::node_unavailable,
                         .message = "Node " + node_.id() + " has no snapshot of index " +
                                    std::to_string(request.at_least) + " or later.",
@@ -267,8 +247,8 @@ void SnapshotTransfer::handle(const NodeId& from, SnapshotRequest& request) {
   }
   if (!lent_ || lent_->info.position.index < request.at_least) {
     if (not_made_) return answer(std::exchange(not_made_, std::nullopt));
-    // A new node fetches thousands of other databases, so it should not have to ask again for each.
-    if (node_.database() != kMainDatabase) awaiting_[from] = request;
+    // A new node fetches thousands of databases, so it should not have to ask again for each.
+    awaiting_[from] = request;
     make_snapshot();
     return answer(std::nullopt);
   }
@@ -300,9 +280,7 @@ void SnapshotTransfer::handle(const NodeId& from, SnapshotRequest& request) {
 void SnapshotTransfer::make_snapshot() {
   if (making_from_) return;
   making_from_ = progress_.durable;
-  // The receiver gets any damage in what has no checksums, so all copies are compared. For
-  // the other databases that waits until it is due, because a new node fetches thousands.
-  if (node_.database() == kMainDatabase) verifier_.doubt_copies();
+  has_begun_one_ = true;
   lent_.reset();
   node_.readers().post([this] {
     auto made = store_.make(files_);

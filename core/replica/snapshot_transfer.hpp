@@ -1,6 +1,6 @@
 // Transfers snapshots between nodes: sends one to a node that needs it, chunk by chunk, and
 // receives one. Blocks that the receiver's own copy has at the same offset are not sent. A received
-// snapshot is installed when the node is reopened. Until then, the node's log and content stay as
+// snapshot is installed when the lane is reopened. Until then, the node's log and content stay as
 // they are.
 //
 // Threads: the writer thread; snapshots are made and read on the reader executor.
@@ -10,12 +10,11 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 
-#include "core/host/cluster_state.hpp"
 #include "core/host/consensus.hpp"
 #include "core/host/node_health.hpp"
 #include "core/host/node_runtime.hpp"
-#include "core/replica/last_copy.hpp"
 #include "core/replica/replica_verifier.hpp"
 #include "core/storage/engine_files.hpp"
 #include "core/storage/snapshot_store.hpp"
@@ -26,30 +25,29 @@ namespace quorate {
 
 class SnapshotTransfer {
  public:
-  // For `is_distrusted`, see ReplicaOptions::repair.
-  SnapshotTransfer(const NodeRuntime& node, const ClusterState& cluster, NodeHealth& health,
-                   const Consensus& consensus, SpaceReserve* reserve, EngineFiles& files,
-                   SnapshotStore& store, const ReplicaProgress& progress, ReplicaVerifier& verifier,
-                   LastCopy& last_copy, bool is_distrusted)
+  SnapshotTransfer(const NodeRuntime& node, NodeHealth& health, const Consensus& consensus,
+                   SpaceReserve* reserve, EngineFiles& files, SnapshotStore& store,
+                   const ReplicaProgress& progress, ReplicaVerifier& verifier)
       : node_(node),
-        cluster_(cluster),
         health_(health),
         consensus_(consensus),
         reserve_(reserve),
         files_(files),
         store_(store),
         progress_(progress),
-        verifier_(verifier),
-        last_copy_(last_copy),
-        is_distrusted_(is_distrusted) {}
+        verifier_(verifier) {}
 
   // Fetches a snapshot of index `at_least` or later from that node, unless one is on its way
-  // already.
-  void fetch(const NodeId& source, Index at_least);
+  // already. Unless it `is_beyond_log`, it is complete only once the log has come as far.
+  void fetch(const NodeId& source, Index at_least, bool is_beyond_log);
+  // The index of the snapshot that is complete; 0 if there is none.
+  Index received_index() const { return received_index_; }
+  // Whether it has begun to make one since the last call.
+  bool has_begun_one() { return std::exchange(has_begun_one_, false); }
   void handle(const NodeId& from, SnapshotChunk& chunk);
   void handle(const NodeId& from, SnapshotRequest& request);
 
-  // Requests missing chunks again, and starts to replace content that is not trusted.
+  // Requests missing chunks again.
   void maintain();
 
   // Where the receiver of the snapshot that is being made or sent will continue in the log.
@@ -89,19 +87,15 @@ class SnapshotTransfer {
     std::map<NodeId, std::uint64_t> sent_to = {};
   };
 
-  void begin_fetch(const NodeId& source, Index at_least);
   void request_chunks();
   void send_request(SnapshotRequest request);
   Result<std::optional<std::string>> unpack(SnapshotChunk& chunk) const;
   void continue_fetch();
-  bool awaits_log() const;
   void finish_fetch();
   void abandon_fetch(const Error& why);
-  void repair_if_possible();
   void make_snapshot();
 
   const NodeRuntime& node_;
-  const ClusterState& cluster_;
   NodeHealth& health_;
   const Consensus& consensus_;
   SpaceReserve* const reserve_;
@@ -109,18 +103,15 @@ class SnapshotTransfer {
   SnapshotStore& store_;
   const ReplicaProgress& progress_;
   ReplicaVerifier& verifier_;
-  LastCopy& last_copy_;
-  const bool is_distrusted_;
   // [any]
   std::atomic<bool> is_fetching_ = false;
   std::optional<Fetch> fetch_;
   std::int64_t fetch_not_before_us_ = 0;
-  // Somebody else has asked for a snapshot, so the log will not bring what it has.
   bool is_beyond_log_ = false;
   // A snapshot did not match its digest, perhaps because of a block from the own copy.
   bool fetches_whole_ = false;
-  // The minimum index of a snapshot that replaces untrusted content; 0: not known yet.
-  Index repair_from_ = 0;
+  Index received_index_ = 0;
+  bool has_begun_one_ = false;
   std::optional<Lent> lent_;
   // While a snapshot is made: it will be of this index or later.
   std::optional<Index> making_from_;

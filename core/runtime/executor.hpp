@@ -8,6 +8,8 @@
 #include <functional>
 #include <utility>
 
+#include "core/util/tenant.hpp"
+
 namespace quorate {
 
 using Task = std::move_only_function<void()>;
@@ -20,6 +22,9 @@ class Executor {
   // starts them in that order.) May be called from any thread; never blocks and never runs the task
   // inside the call. A task must not throw.
   virtual void post(Task task) = 0;
+  // Like post(), for one database. A pool serves databases in turn, so the order holds only among
+  // the tasks of the same one.
+  virtual void post_for(Tenant /*tenant*/, Task task) { post(std::move(task)); }
   // Like post(), but runs the task no earlier than `when_us` on the clock of now_us().
   virtual void post_at(std::int64_t when_us, Task task) = 0;
 

@@ -1,25 +1,18 @@
 #include "core/runtime/growing_pool.hpp"
 
 #include <pthread.h>
-#include <sys/resource.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <utility>
 
+#include "core/runtime/contention.hpp"
 #include "core/runtime/task_end.hpp"
 
 namespace quorate {
-namespace {
-
-// Nice value of replaced threads: they get about a tenth of the usual share of a busy processor.
-constexpr int kLowPriority = 10;
-
-}  // namespace
 
 GrowingPool::GrowingPool(Options options) : options_(std::move(options)) {
   const std::lock_guard lock(mutex_);
-  for (std::size_t i = 0; i < options_.threads; ++i) add_worker();
+  for (std::size_t i = 0; i < options_.threads + options_.spare_threads; ++i) add_worker();
   supervisor_ = std::thread([this] { supervise(); });
 }
 
@@ -27,16 +20,19 @@ GrowingPool::~GrowingPool() {
   stop();
 }
 
-void GrowingPool::post(Task task) {
+void GrowingPool::post_for(Tenant tenant, Task task) {
+  bool may_start = false;
   bool needs_look = false;
   {
     const std::lock_guard lock(mutex_);
     if (stopped_) return;
-    tasks_.push_back(std::move(task));
+    may_start =
+        tasks_.push(tenant, std::move(task)) <= process_contention.share_of(options_.threads);
     // An idle thread that is about to take an earlier task still counts as idle.
-    needs_look = tasks_.size() > idle_ && !std::exchange(is_watching_, true);
+    needs_look = (!may_start || tasks_.size() > idle_) && !std::exchange(is_watching_, true);
   }
-  needs_look ? look_.notify_one() : wake_.notify_one();
+  if (may_start) wake_.notify_one();
+  if (needs_look) look_.notify_one();
 }
 
 void GrowingPool::post_at(std::int64_t when_us, Task task) {
@@ -62,39 +58,43 @@ void GrowingPool::stop() {
     if (worker.thread.joinable()) worker.thread.join();
   }
   // Destroying a dropped task may post another one, so that must happen outside the lock.
-  std::deque<Task> dropped;
+  TenantQueue<Task> dropped;
   std::multimap<std::int64_t, Task> dropped_timers;
   {
     const std::lock_guard lock(mutex_);
-    dropped.swap(tasks_);
+    std::swap(dropped, tasks_);
     dropped_timers.swap(timers_);
   }
 }
 
 void GrowingPool::add_worker() {
   Worker& worker = workers_.emplace_back();
+  if (options_.slices != nullptr) worker.runner.emplace(*options_.slices);
   worker.thread = std::thread([this, &worker] { run(worker); });
   pthread_setname_np(worker.thread.native_handle(), options_.name.substr(0, 15).c_str());
 }
 
 void GrowingPool::run(Worker& self) {
   std::unique_lock lock(mutex_);
-  self.id = gettid();
   task_end = &self.must_end;
   while (!stopped_ && !self.is_replaced) {
-    if (tasks_.empty()) {
+    auto next = tasks_.start(process_contention.share_of(options_.threads));
+    if (!next) {
       ++idle_;
       wake_.wait(lock);
       --idle_;
       continue;
     }
-    Task task = std::move(tasks_.front());
-    tasks_.pop_front();
+    self.tenant = next->tenant;
     self.busy_since_us = now_us();
     lock.unlock();
-    task();
-    task = nullptr;
+    const TenantScope scope(self.tenant);
+    if (self.runner) self.runner->begin(self.tenant, deadline_at(self.busy_since_us));
+    next->item();
+    if (self.runner) self.runner->end();
+    next.reset();
     lock.lock();
+    if (!self.is_replaced) tasks_.finish(self.tenant);
     self.busy_since_us = 0;
   }
   self.has_ended = true;
@@ -112,12 +112,14 @@ void GrowingPool::supervise() {
     if (!stopped_) look_.wait_until(lock, deadline_at(now_us() + to_us(options_.patience) / 2));
     post_due_timers();
     replace_busy_workers();
+    // A tenant's share grows when contention ends.
+    if (!tasks_.empty()) wake_.notify_one();
   }
 }
 
 void GrowingPool::post_due_timers() {
   while (!timers_.empty() && timers_.begin()->first <= now_us()) {
-    tasks_.push_back(std::move(timers_.begin()->second));
+    tasks_.push(kNoTenant, std::move(timers_.begin()->second));
     timers_.erase(timers_.begin());
     wake_.notify_one();
   }
@@ -126,9 +128,16 @@ void GrowingPool::post_due_timers() {
 // Ends only a few tasks at a time, so that no more are lost than necessary. Threads that were
 // replaced first come first in the list.
 void GrowingPool::end_long_tasks() {
+  std::map<Tenant, std::size_t> counts;
+  std::size_t most = 0;
+  for (const Worker& worker : workers_) {
+    if (worker.is_replaced) most = std::max(most, ++counts[worker.tenant]);
+  }
   std::size_t left = options_.ended_at_once;
   for (Worker& worker : workers_) {
-    if (left != 0 && worker.is_replaced && !worker.must_end.exchange(true)) --left;
+    if (left == 0 || !worker.is_replaced || counts[worker.tenant] != most) continue;
+    if (!worker.must_end.exchange(true)) --left;
+    if (worker.runner) worker.runner->exempt();
   }
 }
 
@@ -150,7 +159,7 @@ void GrowingPool::replace_busy_workers() {
     worker.is_replaced = true;
     ++replaced_;
     ++missing;
-    setpriority(PRIO_PROCESS, static_cast<id_t>(worker.id), kLowPriority);
+    tasks_.finish(worker.tenant);
   }
   for (; missing != 0; --missing) add_worker();
 }

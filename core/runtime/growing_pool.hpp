@@ -1,24 +1,24 @@
-// The Executor for tasks that may take long, such as queries. A few threads share one queue. If one
-// of them has been busy with a task for a while and other tasks are waiting, a new thread takes its
-// place. So even many long tasks, or one that cannot be interrupted, delay short ones only for that
-// time. A replaced thread runs at low priority and exits after its task. If there are too many of
-// them, the tasks that have run for longest are asked to end (task_end.hpp).
+// The Executor for tasks that may take long, such as queries. A few threads serve the tenants in
+// turn. If one of them has been busy with a task for a while and other tasks are waiting, a new
+// thread takes its place. So even many long tasks, or one that cannot be interrupted, delay short
+// ones only for that time. A replaced thread exits after its task. If there are too many of them,
+// the tenant with the most is asked to end those that have run for longest (task_end.hpp).
 #pragma once
-
-#include <sys/types.h>
 
 #include <atomic>
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
-#include <deque>
 #include <list>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <thread>
 
 #include "core/runtime/process_executor.hpp"
+#include "core/runtime/tenant_queue.hpp"
+#include "core/runtime/time_slices.hpp"
 
 namespace quorate {
 
@@ -27,20 +27,26 @@ class GrowingPool final : public ProcessExecutor {
   struct Options {
     // What tools such as top show for the threads; at most 15 characters.
     std::string name;
+    // One tenant gets its Contention::share_of() these.
     std::size_t threads = 1;
+    // Further threads, so that a tenant finds one free while another has all that it may.
+    std::size_t spare_threads = 0;
     // A thread whose task takes longer is replaced.
     std::chrono::microseconds patience{20'000};
     // Replaced threads that may still be running.
     std::size_t most_replaced = 64;
     // Tasks that are asked to end at the same time, and then those after them.
     std::size_t ended_at_once = 4;
+    // Null: long tasks never pause for each other.
+    TimeSlices* slices = nullptr;
   };
 
   explicit GrowingPool(Options options);
   // Calls stop().
   ~GrowingPool() override;
 
-  void post(Task task) override;
+  void post(Task task) override { post_for(kNoTenant, std::move(task)); }
+  void post_for(Tenant tenant, Task task) override;
   void post_at(std::int64_t when_us, Task task) override;
 
   // Finishes the running tasks, drops the waiting ones, and joins the threads. Must not be called
@@ -50,7 +56,8 @@ class GrowingPool final : public ProcessExecutor {
  private:
   struct Worker {
     std::thread thread;
-    pid_t id = 0;
+    std::optional<TimeSlices::Runner> runner;
+    Tenant tenant = kNoTenant;
     // 0 while it waits for a task.
     std::int64_t busy_since_us = 0;
     bool is_replaced = false;
@@ -73,7 +80,7 @@ class GrowingPool final : public ProcessExecutor {
   std::condition_variable wake_;
   // Wakes the supervisor.
   std::condition_variable look_;
-  std::deque<Task> tasks_;
+  TenantQueue<Task> tasks_;
   std::multimap<std::int64_t, Task> timers_;
   std::list<Worker> workers_;
   std::size_t idle_ = 0;

@@ -12,7 +12,7 @@ namespace quorate {
 // Shared with the pool and the timers, which may outlive the strand.
 class Strand::Queue : public std::enable_shared_from_this<Queue> {
  public:
-  explicit Queue(Executor& pool) : pool_(pool) {}
+  Queue(Executor& pool, Tenant tenant) : pool_(pool), tenant_(tenant) {}
 
   void add(Task task) {
     {
@@ -43,11 +43,12 @@ class Strand::Queue : public std::enable_shared_from_this<Queue> {
   static constexpr int kTasksInTurn = 8;
 
   void schedule() {
-    pool_.post([self = shared_from_this()] { self->run(); });
+    pool_.post_for(tenant_, [self = shared_from_this()] { self->run(); });
   }
 
   void run() {
     const TaskRunsToEnd unhurried;
+    const TenantScope scope(tenant_);
     for (int ran = 0;; ++ran) {
       Task task;
       {
@@ -64,6 +65,7 @@ class Strand::Queue : public std::enable_shared_from_this<Queue> {
   }
 
   Executor& pool_;
+  const Tenant tenant_;
   std::atomic<bool> is_closed_ = false;
   // Guards the members below.
   mutable std::mutex mutex_;
@@ -72,8 +74,8 @@ class Strand::Queue : public std::enable_shared_from_this<Queue> {
   bool is_scheduled_ = false;
 };
 
-Strand::Strand(Executor& pool, Executor& timers)
-    : timers_(timers), queue_(std::make_shared<Queue>(pool)) {}
+Strand::Strand(Executor& pool, Executor& timers, Tenant tenant)
+    : timers_(timers), queue_(std::make_shared<Queue>(pool, tenant)) {}
 
 Strand::~Strand() {
   close();

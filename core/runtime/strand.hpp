@@ -11,7 +11,7 @@ namespace quorate {
 class Strand final : public Executor {
  public:
   // `timers` must be precise, which a pool need not be. Both must be valid until close().
-  Strand(Executor& pool, Executor& timers);
+  Strand(Executor& pool, Executor& timers, Tenant tenant);
   // May be called from one of its own tasks.
   ~Strand() override;
   Strand(const Strand&) = delete;

@@ -35,6 +35,8 @@ class DatabaseStore {
   virtual Result<std::vector<DatabaseId>> list() = 0;
   // Returns the size of a closed database; 0 if it has no file. May be called at any time.
   virtual std::uint64_t bytes(DatabaseId id) = 0;
+  // Returns the size of all files of a database, which may be `main`. May be called at any time.
+  virtual std::uint64_t disk_bytes(DatabaseId /*id*/) { return 0; }
 
   // Where the catalog is kept. Its directory exists.
   virtual Disk& disk() = 0;

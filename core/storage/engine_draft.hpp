@@ -26,6 +26,8 @@ namespace quorate {
 struct ChangesPart {
   std::string bytes;
   bool is_last = false;
+  // How much a node writes to apply it, if the engine can tell. That may be far more than its size.
+  std::uint64_t written_bytes = 0;
 };
 
 class EngineDraft {

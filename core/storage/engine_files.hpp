@@ -58,6 +58,10 @@ class EngineFiles {
   // Reads bytes that a snapshot of a similar replica is likely to have at the same offset, so that
   // they need not be fetched. They may be wrong in any way, and fewer or none. Any thread.
   virtual std::string guess_snapshot(std::uint64_t, std::size_t) const { return {}; }
+
+  // Whether make_snapshot_of() leaves a base with this path and size as it is, and only replaces
+  // what follows it in the file. The node then needs no copy to start over with after a crash.
+  virtual bool appends_to_base(const std::filesystem::path&, std::uint64_t) const { return false; }
 };
 
 }  // namespace quorate

@@ -1,7 +1,5 @@
 #include "core/storage/log_segments.hpp"
 
-#include <xxhash.h>
-
 #include <algorithm>
 #include <charconv>
 #include <chrono>
@@ -10,8 +8,10 @@
 #include <cstring>
 #include <thread>
 
+#include "core/storage/background_close.hpp"
 #include "core/storage/file.hpp"
 #include "core/telemetry/histogram.hpp"
+#include "core/util/widest_xxh3.hpp"
 
 namespace quorate {
 namespace {
@@ -137,8 +137,7 @@ Result<void> LogSegments::settle_end(std::string_view bytes, const Scanned& scan
 
 LogSegments::Head LogSegments::head_of(LogOffset place, std::string_view content) {
   Head head{.magic = kMagic, .place = place, .length = content.size(), .checksum = 0};
-  const XXH64_hash_t seed = XXH3_64bits(&head, sizeof(head));
-  head.checksum = XXH3_64bits_withSeed(content.data(), content.size(), seed);
+  head.checksum = xxh3::hash64(content, xxh3::hash64(bytes_of(head)));
   return head;
 }
 
@@ -225,7 +224,10 @@ Result<LogOffset> LogSegments::append(std::string_view content) {
   const Head head = head_of(end_, content);
   const std::size_t at = end_ - starts_.back();
   const std::size_t after = at + sizeof(head) + content.size();
-  const std::size_t size = after + sizeof(Head) <= file_bytes_ ? after : size_after(content.size());
+  // Zeros after a large frame would not spare the next large one a change of the file's size.
+  const std::size_t grown =
+      content.size() > options_.growth_bytes ? after + sizeof(Head) : size_after(content.size());
+  const std::size_t size = after + sizeof(Head) <= file_bytes_ ? after : grown;
   const std::array parts{bytes_of(head), content, std::string_view(zeros_).substr(0, size - after)};
   const Result<void> written = write_with_room([&] { return last_->write(at, parts); });
   if (!written) return fail(written);
@@ -309,10 +311,19 @@ Result<LogSegments::Checked> LogSegments::check(LogOffset from) {
 
 Result<void> LogSegments::remove_before(LogOffset frame) {
   if (starts_.size() < 2 || starts_[1] > frame) return {};
-  if (auto removed = disk().remove(path_of(starts_.front())); !removed) return removed;
+  // All commits wait for this thread, so it frees the space itself only if that may be needed soon.
+  constexpr std::uint64_t kAmpleFreeBytes = 1024UL * 1024 * 1024;
+  const fs::path path = path_of(starts_.front());
+  std::unique_ptr<DiskFile> file;
+  if (last_->descriptor() >= 0 && options_.space != nullptr &&
+      options_.space->has_free(kAmpleFreeBytes))
+    file = disk().open(path, Disk::Access::write).value_or(nullptr);
+  if (auto removed = disk().remove(path); !removed) return removed;
   starts_.erase(starts_.begin());
   // A later segment must not be gone while this one still exists.
-  return disk().sync_directory(directory_);
+  if (auto synced = disk().sync_directory(directory_); !synced) return synced;
+  if (file) close_in_background(std::move(file));
+  return {};
 }
 
 bool LogSegments::is_removal_urgent(LogOffset frame) const {

@@ -14,6 +14,8 @@
 
 namespace quorate {
 
+// Results up to this size do not count towards PrepareLimits::all_kept_bytes.
+inline constexpr std::size_t kSmallResultBytes = 512;
 // The most that any setting may allow to be stored under a key, because an engine stores it as one
 // value.
 inline constexpr std::size_t kMaxKeptBytes = 16UL * 1024 * 1024;
@@ -47,6 +49,9 @@ struct PrepareLimits {
   // of the thread's time, or nullopt if it may go on. Called before it begins, and every few
   // milliseconds while it runs.
   std::function<std::optional<Error>(std::size_t place, std::chrono::microseconds ran)> stop = {};
+  // Total size of the large results that the database keeps under keys, if the engine can tell. A
+  // transaction that would add more fails with limit_exceeded.
+  std::uint64_t all_kept_bytes = kAnyGrowth;
 
   std::size_t kept_bytes() const { return std::min({max_bytes, max_kept_bytes, kMaxKeptBytes}); }
   std::size_t bytes_for(const Transaction& transaction) const {

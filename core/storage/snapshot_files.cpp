@@ -129,17 +129,18 @@ class SnapshotFiles final : public SnapshotStore {
   }
 
   Result<bool> has_replacement(const RestoreEnd& end) override {
-    if (disk_.size_of(replacement_) != end.total_bytes) return false;
-    const auto digest = digest_of_file(replacement_);
+    if (disk_.size_of(replacement_) < end.total_bytes) return false;
+    const auto digest = digest_of_file(replacement_, end.total_bytes);
     if (!digest) return fail(digest);
     return digest->digest() == end.digest;
   }
 
-  Result<void> prepare_replacement() override {
-    if (is_prepared_) return {};
+  Result<void> prepare_replacement(const EngineFiles& engine, const RestoreEnd& end) override {
+    if (prepared_bytes_ == end.total_bytes) return {};
     drop_prepared();
-    Result<void> copied = copy(replacement_, prepared_);
-    is_prepared_ = copied.has_value();
+    if (end.is_base && engine.appends_to_base(replacement_, end.total_bytes)) return {};
+    Result<void> copied = copy(replacement_, prepared_, end.total_bytes);
+    prepared_bytes_ = end.total_bytes;
     if (!copied) drop_prepared();
     return copied;
   }
@@ -154,9 +155,9 @@ class SnapshotFiles final : public SnapshotStore {
   Result<void> complete_replacement(EngineFiles& engine, const ClusterMeta& meta,
                                     const std::vector<KeyedOutcome>& outcomes,
                                     ContentFormat format) override {
-    is_prepared_ = false;
-    if (auto made = engine.make_snapshot_of(prepared_, meta, outcomes, format); !made) return made;
-    if (auto renamed = disk_.rename(prepared_, complete_); !renamed) return renamed;
+    const fs::path& file = std::exchange(prepared_bytes_, {}) ? prepared_ : replacement_;
+    if (auto made = engine.make_snapshot_of(file, meta, outcomes, format); !made) return made;
+    if (auto renamed = disk_.rename(file, complete_); !renamed) return renamed;
     return disk_.sync_directory(directory_of(complete_));
   }
 
@@ -190,7 +191,7 @@ class SnapshotFiles final : public SnapshotStore {
 
  private:
   void drop_prepared() {
-    is_prepared_ = false;
+    prepared_bytes_.reset();
     drop_database(prepared_);
   }
 
@@ -217,32 +218,32 @@ class SnapshotFiles final : public SnapshotStore {
     return (*file)->sync();
   }
 
-  // Passes the file's bytes to take(), in chunks.
-  Result<void> read_all(const fs::path& path, const auto& take) {
+  // Passes the file's bytes up to `end` to take(), in chunks.
+  Result<void> read_all(const fs::path& path, std::uint64_t end, const auto& take) {
     const auto file = disk_.open(path, Disk::Access::read);
     if (!file) return fail(file);
     std::string bytes;
     for (std::uint64_t at = 0;; at += bytes.size()) {
-      if (auto done = (*file)->read(at, kReadBytes, bytes); !done) return done;
+      if (auto done = (*file)->read(at, std::min(kReadBytes, end - at), bytes); !done) return done;
       if (bytes.empty()) return {};
       if (Result<void> taken = take(at, bytes); !taken) return taken;
     }
   }
 
-  Result<RunningDigest> digest_of_file(const fs::path& path) {
+  Result<RunningDigest> digest_of_file(const fs::path& path, std::uint64_t end = UINT64_MAX) {
     RunningDigest digest;
     const auto add = [&](std::uint64_t, const std::string& bytes) -> Result<void> {
       digest.add(bytes.data(), bytes.size());
       return {};
     };
-    if (auto done = read_all(path, add); !done) return fail(done);
+    if (auto done = read_all(path, end, add); !done) return fail(done);
     return digest;
   }
 
-  Result<void> copy(const fs::path& from, const fs::path& to) {
+  Result<void> copy(const fs::path& from, const fs::path& to, std::uint64_t end) {
     const auto target = disk_.open(to, Disk::Access::start_over);
     if (!target) return fail(target);
-    return read_all(from, [&](std::uint64_t at, const std::string& bytes) {
+    return read_all(from, end, [&](std::uint64_t at, const std::string& bytes) {
       return (*target)->write(at, bytes);
     });
   }
@@ -275,8 +276,8 @@ class SnapshotFiles final : public SnapshotStore {
   const fs::path replacement_;
   const fs::path prepared_;
   const fs::path base_;
-  // prepared_ is a copy of replacement_.
-  bool is_prepared_ = false;
+  // Set while prepared_ is a copy of so much of replacement_.
+  std::optional<std::uint64_t> prepared_bytes_;
   // Digest of incoming_, once something has been appended.
   RunningDigest received_;
   PacedWriteback writeback_;

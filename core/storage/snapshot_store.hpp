@@ -50,15 +50,15 @@ class SnapshotStore {
   // Writes a chunk, durably. Writing the same chunk again changes nothing. A chunk that would leave
   // a gap is dropped.
   virtual Result<void> write_replacement(const RestoreRecord& chunk) = 0;
-  // Returns true if the whole file is there.
+  // Returns true if the whole file is there. An interrupted snapshot's state may follow it.
   virtual Result<bool> has_replacement(const RestoreEnd& end) = 0;
   virtual bool has_part_of_replacement() = 0;
   // Deletes the file, because it is no longer wanted.
   virtual void drop_replacement() = 0;
-  // Copies the file, unless that has been done. The file itself stays as it is until the snapshot
-  // that is made of the copy is removed, so that all of this can be repeated after a crash.
-  virtual Result<void> prepare_replacement() = 0;
-  // Turns the copy into a complete snapshot with EngineFiles::make_snapshot_of().
+  // Copies the file, unless that has been done or the engine only appends to it. Its own bytes stay
+  // as they are until the snapshot is complete, so that all of this can be repeated after a crash.
+  virtual Result<void> prepare_replacement(const EngineFiles& engine, const RestoreEnd& end) = 0;
+  // Turns the file or its copy into a complete snapshot with EngineFiles::make_snapshot_of().
   virtual Result<void> complete_replacement(EngineFiles& engine, const ClusterMeta& meta,
                                             const std::vector<KeyedOutcome>& outcomes,
                                             ContentFormat format) = 0;

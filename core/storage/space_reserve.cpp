@@ -18,6 +18,8 @@ constexpr std::uint64_t kInodeBytes = SpaceReserve::kBytes / 4;
 // So much does not fill up within that time, so there is no need to measure for each entry.
 constexpr std::uint64_t kAmpleBytes = 1024UL * 1024 * 1024;
 constexpr std::chrono::milliseconds kAmpleTime{10};
+// Within this time, even a busy follower has applied an entry and reported its free space.
+constexpr std::chrono::seconds kFollowersLag{1};
 
 }  // namespace
 
@@ -33,7 +35,7 @@ std::uint64_t SpaceReserve::free_bytes() const {
 }
 
 SpaceReserve::SpaceReserve(std::filesystem::path file)
-    : file_(std::move(file)), directory_(directory_of(file_)) {
+    : file_(std::move(file)), directory_(directory_of(file_)), ledger_(kFollowersLag) {
   std::error_code absent;
   is_held_ = std::filesystem::file_size(file_, absent) == kBytes;
   is_short();
@@ -42,9 +44,9 @@ SpaceReserve::SpaceReserve(std::filesystem::path file)
 bool SpaceReserve::is_short() {
   const std::lock_guard lock(mutex_);
   const std::uint64_t free = recent_free_bytes();
-  if (is_held_ && free >= kBytes) return false;
-  if (!is_held_ && free >= kPlentyBytes) {
-    take();
+  was_short_ = free < (is_held_ ? kBytes : kPlentyBytes);
+  if (!was_short_) {
+    if (!is_held_) take();
     return false;
   }
   is_held_ = false;

@@ -10,6 +10,8 @@
 #include <mutex>
 #include <string>
 
+#include "core/storage/space_ledger.hpp"
+
 namespace quorate {
 
 class SpaceReserve {
@@ -26,6 +28,8 @@ class SpaceReserve {
   // kBytes of free space, the reserve is released. It is taken again, and the shortage is over,
   // once kPlentyBytes are free.
   bool is_short();
+  // What that has last returned, to whichever caller.
+  bool was_short() const { return was_short_; }
 
   // Returns true if the disk is short of space, or soon may be. If several nodes share it, all of
   // them see this, also while one that is short has just released its reserve.
@@ -49,6 +53,8 @@ class SpaceReserve {
   // Call this when the disk has refused a write. Returns true if there is more room now.
   bool release();
 
+  SpaceLedger& ledger() { return ledger_; }
+
  private:
   void take();
 
@@ -61,6 +67,8 @@ class SpaceReserve {
   bool is_held_ = false;
   std::atomic<std::chrono::steady_clock::time_point> ample_until_{};
   std::atomic<std::uint64_t> ample_bytes_ = 0;
+  std::atomic<bool> was_short_ = false;
+  SpaceLedger ledger_;
 };
 
 }  // namespace quorate

@@ -1,9 +1,9 @@
 #include "core/util/digest.hpp"
 
-#include <xxhash.h>
-
 #include <array>
 #include <charconv>
+
+#include "core/util/widest_xxh3.hpp"
 
 namespace quorate {
 
@@ -29,7 +29,7 @@ Digest parse_digest(std::string_view text) {
 }
 
 Digest digest_of(std::string_view bytes) {
-  const XXH128_hash_t hash = XXH3_128bits(bytes.data(), bytes.size());
+  const XXH128_hash_t hash = xxh3::hash128(bytes);
   return {hash.high64, hash.low64};
 }
 

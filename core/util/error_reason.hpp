@@ -52,10 +52,12 @@ enum class ErrorReason : std::uint8_t {
   not_a_volume,
   // The database is a volume, which only its owner's commits change.
   database_is_volume,
+  // A copy has lost the users and tokens, and has no other fault.
+  accounts_lost,
 };
 
-// Returns the snake_case name that clients see. Empty for `none`, and for the reasons of a failed
-// continuation, which the server handles itself.
+// Returns the snake_case name that clients see. Empty for `none`, and for the reasons that the
+// server handles itself.
 std::string_view to_string(ErrorReason reason);
 // Returns `none` for a name that this release does not know.
 ErrorReason error_reason_named(std::string_view name);

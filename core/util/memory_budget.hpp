@@ -7,34 +7,28 @@
 #include <cstdint>
 #include <utility>
 
+#include "core/util/tenant_usage.hpp"
+
 namespace quorate {
 
-// Thread-safe; never blocks.
+// See TenantUsage for how databases share it. Thread-safe; never blocks.
 class MemoryBudget {
  public:
-  explicit MemoryBudget(std::size_t bytes)
-      : limit_(static_cast<std::ptrdiff_t>(bytes)), left_(static_cast<std::ptrdiff_t>(bytes)) {}
+  explicit MemoryBudget(std::size_t bytes) : limit_(bytes) {}
 
-  std::size_t limit() const {
-    return static_cast<std::size_t>(limit_.load(std::memory_order_relaxed));
-  }
-  void set_limit(std::size_t bytes) {
-    const auto limit = static_cast<std::ptrdiff_t>(bytes);
-    left_ += limit - limit_.exchange(limit);
-  }
+  std::size_t limit() const { return limit_.load(std::memory_order_relaxed); }
+  void set_limit(std::size_t bytes) { limit_ = bytes; }
+  std::size_t used() const { return usage_.total(); }
 
   // Returns false, and takes nothing, if the budget is exhausted. Holders should then give back
   // what they do not need.
-  bool take(std::size_t bytes) {
-    const auto wanted = static_cast<std::ptrdiff_t>(bytes);
-    if (left_.fetch_sub(wanted, std::memory_order_relaxed) >= wanted) return true;
-    give_back(bytes);
+  bool take(std::size_t bytes, Tenant tenant = kNoTenant) {
+    if (usage_.add(tenant, bytes) <= limit() || usage_.may_exceed(tenant, limit())) return true;
+    give_back(bytes, tenant);
     refused_at_ = Clock::now().time_since_epoch().count();
     return false;
   }
-  void give_back(std::size_t bytes) {
-    left_.fetch_add(static_cast<std::ptrdiff_t>(bytes), std::memory_order_relaxed);
-  }
+  void give_back(std::size_t bytes, Tenant tenant = kNoTenant) { usage_.remove(tenant, bytes); }
 
   // Returns true if a call to take() was refused within the last `time`.
   bool was_short(std::chrono::milliseconds time) const {
@@ -45,8 +39,8 @@ class MemoryBudget {
  private:
   using Clock = std::chrono::steady_clock;
 
-  std::atomic<std::ptrdiff_t> limit_;
-  std::atomic<std::ptrdiff_t> left_;
+  std::atomic<std::size_t> limit_;
+  TenantUsage usage_;
   // Time of the last refusal; 0 if there was none.
   std::atomic<Clock::rep> refused_at_ = 0;
 };
@@ -67,9 +61,10 @@ class MemoryShare {
   explicit MemoryShare(MemoryBudget& budget) : budget_(&budget) {}
   ~MemoryShare() { release(); }
   MemoryShare(MemoryShare&& other) noexcept
-      : budget_(other.budget_), held_(std::exchange(other.held_, 0)) {}
+      : budget_(other.budget_), tenant_(other.tenant_), held_(std::exchange(other.held_, 0)) {}
   MemoryShare& operator=(MemoryShare&& other) noexcept {
     std::swap(budget_, other.budget_);
+    std::swap(tenant_, other.tenant_);
     std::swap(held_, other.held_);
     return *this;
   }
@@ -83,7 +78,8 @@ class MemoryShare {
   bool grow_to(std::size_t bytes) {
     if (bytes <= kFreeBytes || bytes <= held_) return true;
     const std::size_t target = in_steps(bytes);
-    if (!budget_->take(target - held_)) return false;
+    if (held_ == 0) tenant_ = current_tenant;
+    if (!budget_->take(target - held_, tenant_)) return false;
     held_ = target;
     return true;
   }
@@ -91,7 +87,7 @@ class MemoryShare {
   void shrink_to(std::size_t bytes) {
     const std::size_t target = bytes <= kFreeBytes ? 0 : in_steps(bytes);
     if (target >= held_) return;
-    budget_->give_back(held_ - target);
+    budget_->give_back(held_ - target, tenant_);
     held_ = target;
   }
   void release() { shrink_to(0); }
@@ -103,6 +99,8 @@ class MemoryShare {
   }
 
   MemoryBudget* budget_;
+  // For whom its first bytes were taken.
+  Tenant tenant_ = kNoTenant;
   std::size_t held_ = 0;
 };
 

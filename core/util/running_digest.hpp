@@ -1,13 +1,12 @@
 // Computes the digest of bytes that arrive in chunks. It equals digest_of() of all the bytes.
 #pragma once
 
-#include <xxhash.h>
-
 #include <cstdint>
 #include <memory>
 #include <new>
 
 #include "core/util/digest.hpp"
+#include "core/util/widest_xxh3.hpp"
 
 namespace quorate {
 
@@ -22,7 +21,7 @@ class RunningDigest {
     size_ = 0;
   }
   void add(const char* bytes, std::size_t size) {
-    XXH3_128bits_update(state_.get(), bytes, size);
+    xxh3::update128(state_.get(), {bytes, size});
     size_ += size;
   }
   std::uint64_t size() const { return size_; }

@@ -19,9 +19,16 @@ bool is_in_bounds(const CutRow& cut) {
   return is_inode_id(cut.inode) && cut.first <= cut.end;
 }
 
+bool is_in_bounds(const BlockPlace& place) {
+  return is_inode_id(place.inode) && place.number < kMaxFileBytes / kBlockBytes;
+}
+
 bool is_in_bounds(const BlockRow& block) {
-  return is_inode_id(block.place.inode) && block.place.number < kMaxFileBytes / kBlockBytes &&
-         block.bytes.size() <= kBlockBytes;
+  return is_in_bounds(block.place) && block.bytes.size() <= kBlockBytes;
+}
+
+bool is_in_bounds(const EditRow& edit) {
+  return is_in_bounds(edit.place) && edit.script.size() <= kMaxScriptBytes;
 }
 
 bool is_in_bounds(const InodeRow& inode) {
@@ -65,6 +72,11 @@ void put_volume_row(Encoder& out, const NameRow& row) {
   put_all(out, row.directory, std::string_view(row.name), row.inode);
 }
 
+void put_volume_row(Encoder& out, const EditRow& edit) {
+  put_place(out, edit.place);
+  put_all(out, edit.checksum, std::string_view(edit.script));
+}
+
 InodeRow get_inode_row(Decoder& in) {
   const auto id = in.get<InodeId>();
   const auto mode = in.get<std::uint32_t>();
@@ -93,6 +105,9 @@ Change get_volume_row(Decoder& in) {
     case 3:
       return NameRow{
           .directory = in.get<InodeId>(), .name = in.get_string(), .inode = in.get<InodeId>()};
+    case 4:
+      return EditRow{
+          .place = get_place(in), .checksum = in.get<std::uint64_t>(), .script = in.get_string()};
     default: in.refuse(); return {};
   }
 }
@@ -115,16 +130,21 @@ Change get_change(Decoder& in) {
 }
 
 void put_changes(Encoder& out, const std::vector<Change>& changes) {
+  std::size_t bytes = 0;
+  for (const Change& change : changes) bytes += change_bytes(change);
+  out.reserve_more(bytes);
   out.put(static_cast<std::uint32_t>(changes.size()));
   for (const Change& change : changes) put_change(out, change);
 }
 
-std::vector<Change> get_changes(Decoder& in, std::size_t max_bytes) {
+std::vector<Change> get_changes(Decoder& in, std::size_t max_bytes, std::size_t max_edits) {
   std::vector<Change> changes;
   std::size_t bytes = 0;
+  std::size_t edits = 0;
   for (std::uint32_t left = in.get_count(1); left != 0 && !in.failed(); --left) {
     bytes += change_bytes(changes.emplace_back(get_change(in)));
-    if (bytes > max_bytes) in.refuse();
+    if (std::holds_alternative<EditRow>(changes.back())) ++edits;
+    if (bytes > max_bytes || edits > max_edits) in.refuse();
   }
   return changes;
 }

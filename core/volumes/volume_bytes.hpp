@@ -20,8 +20,8 @@ bool is_well_formed(const Change& change);
 void put_change(Encoder& out, const Change& change);
 Change get_change(Decoder& in);
 void put_changes(Encoder& out, const std::vector<Change>& changes);
-// Also fails if they have more than `max_bytes` together, by change_bytes().
-std::vector<Change> get_changes(Decoder& in, std::size_t max_bytes);
+// Also fails if they have more than `max_bytes` together, by change_bytes(), or too many edits.
+std::vector<Change> get_changes(Decoder& in, std::size_t max_bytes, std::size_t max_edits = 0);
 
 void put_attributes(Encoder& out, const std::map<std::string, std::string>& attributes);
 std::map<std::string, std::string> get_attributes(Decoder& in);

@@ -81,7 +81,19 @@ struct CutRow {
   bool operator==(const CutRow&) const = default;
 };
 
-using Change = std::variant<CutRow, BlockRow, InodeRow, NameRow>;
+inline constexpr std::size_t kMaxScriptBytes = 4 * kBlockBytes;
+
+// Changes ranges of a block. Only commits have these: a reader gets the resulting BlockRow.
+struct EditRow {
+  BlockPlace place;
+  // Of the result.
+  std::uint64_t checksum = 0;
+  // See edit_script.hpp.
+  std::string script;
+  bool operator==(const EditRow&) const = default;
+};
+
+using Change = std::variant<CutRow, BlockRow, InodeRow, NameRow, EditRow>;
 
 // Ignores zeros at the end, and returns 0 for a block of zeros.
 std::uint64_t block_checksum(std::string_view bytes);

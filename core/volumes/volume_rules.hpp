@@ -25,6 +25,8 @@ enum class VolumeRule : std::uint8_t {
   take_at_version,
   // Blocks that a cut has detached are never read, although they are still stored.
   hide_detached_blocks,
+  // The log of edits is folded before a block that it depends on is replaced or cut.
+  fold_before_overwrite,
 
   // --- the tree ---
 
@@ -32,6 +34,10 @@ enum class VolumeRule : std::uint8_t {
   ship_one_instant,
   // A call that waits is not released by a commit that began before its change.
   wait_for_own_commit,
+  // A commit that has overtaken the one before it is sent again.
+  resend_early_commit,
+  // An edit builds only on blocks that the cluster has.
+  edit_only_sent_blocks,
   // A call that waits does not succeed after the cluster has refused a commit.
   hold_after_refusal,
   // A file that is renamed out of a local path is sent whole.
@@ -61,6 +67,8 @@ enum class VolumeRule : std::uint8_t {
   // A write to a WAL that cannot be parsed.
   wait_at_unknown_wal,
   wait_at_journal_header,
+  // The fsync of a database waits if its transaction commits by a super-journal.
+  wait_before_super_journal,
   // A write to a database without a live journal or WAL.
   wait_at_bare_database,
 

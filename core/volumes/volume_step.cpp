@@ -53,7 +53,7 @@ VolumeStep get_volume_step(Decoder& in) {
                          .mount = in.get<MountId>(),
                          .version = in.get<std::uint64_t>(),
                          .ends_import = in.get_bool(),
-                         .changes = get_changes(in, kMaxCommitBytes)}};
+                         .changes = get_changes(in, kMaxCommitBytes, kMaxCommitEdits)}};
     case 3: return {ReleaseStep{.mount = in.get<MountId>()}};
     case 4: return {MoveStep{.mount = in.get<MountId>()}};
     case 5: return {CollectStep{}};

@@ -15,6 +15,8 @@ namespace quorate::volume {
 
 // The most that the changes of one commit may have together, by change_bytes().
 inline constexpr std::size_t kMaxCommitBytes = 4UL * 1024 * 1024;
+// Each EditRow may make the nodes write a whole block, however small it is.
+inline constexpr std::size_t kMaxCommitEdits = 768;
 
 // Makes a volume with an empty root of a database without tables. A volume stays as it is.
 struct CreateStep {
@@ -34,6 +36,8 @@ struct TakeStep {
 
 // Applies the changes in their order. A repetition of the last commit succeeds without an effect.
 struct CommitStep {
+  std::uint64_t version_after() const { return version + (changes.empty() ? 1 : changes.size()); }
+
   std::uint64_t epoch = 0;
   MountId mount = 0;
   // The volume's version before this commit.

@@ -94,7 +94,7 @@ struct AppliedReport {
   // It has no usable copy of some database other than `main`.
   bool lacks_databases = false;
   // Like `knows_databases`.
-  bool knows_volumes = true;
+  bool knows_state = true;
 };
 
 // From the leader to a data node whose copy differs from the majority's: re-sync from a snapshot.
@@ -212,8 +212,10 @@ struct MemberCall {
   bool remove = false;
   // Sets Membership::has_databases instead. Only a leader makes such a call, for itself.
   bool allows_databases = false;
-  // With that, also sets Membership::has_volumes.
-  bool allows_volumes = false;
+  // With that, also sets Membership::has_state.
+  bool allows_state = false;
+  // Replaces Membership::settings instead, again only for the leader itself.
+  std::optional<ClusterSettings> settings = {};
 };
 struct RestoreEnd {
   // Unique. A restore that is retried with the same token happens only once.
@@ -247,7 +249,7 @@ struct AccountsCall {
   // The result of the change, which is sent in its place to a leader of release 0.2.
   std::shared_ptr<const Accounts> result = {};
 };
-// Asks for the users and tokens.
+// Asks for the users and tokens, and the settings.
 struct KnownAccountsCall {
   // The version that the sender has, if any.
   std::optional<std::uint64_t> version = {};
@@ -260,9 +262,16 @@ struct DatabasesCall {
   DatabaseFilter filter;
 };
 
-using CallBody = std::variant<WriteCall, ModeCall, ReadIndexCall, QueryCall, VerifyCall, StatusCall,
-                              TransferCall, MemberCall, OutcomeCall, RestoreCall, AccountsCall,
-                              KnownAccountsCall, CatalogCall, DatabasesCall, MountsCall>;
+// Changes the settings, after setting Membership::has_state if necessary. Answered with a
+// WriteReceipt, which has only its index.
+struct SettingsCall {
+  SettingsChange change;
+};
+
+using CallBody =
+    std::variant<WriteCall, ModeCall, ReadIndexCall, QueryCall, VerifyCall, StatusCall,
+                 TransferCall, MemberCall, OutcomeCall, RestoreCall, AccountsCall,
+                 KnownAccountsCall, CatalogCall, DatabasesCall, MountsCall, SettingsCall>;
 
 struct Call {
   // Unique for its sender; echoed in the reply.
@@ -286,6 +295,7 @@ struct IndexAnswer {
 struct KnownAccounts {
   // The change since KnownAccountsCall::version, see encode(AccountsChange).
   std::string accounts;
+  ClusterSettings settings = {};
 };
 // A CatalogCall is answered with a DatabasePage that has its database.
 using CallResponse = std::variant<IndexAnswer, WriteReceipt, QueryResponse, VerifyReport,

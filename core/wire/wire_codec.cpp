@@ -114,7 +114,7 @@ void fields(auto& visit, Like<AppliedReport> auto& m) {
   visit(m.applied, m.durable, m.digest, m.state, m.doubt, m.is_short_of_space, m.free_bytes,
         m.reaches_majority, m.detail, m.engine, m.engine_version, m.api_url, m.version);
   if constexpr (!std::is_const_v<std::remove_reference_t<decltype(m)>>)
-    m.knows_volumes = visit.version() >= kVersionOfVolumes;
+    m.knows_state = visit.version() >= kVersionOfVolumes;
   if (visit.version() >= 20) {
     return visit(m.is_stopping, m.refuses_entries, m.knows_databases, m.fetches_databases,
                  m.lacks_databases);
@@ -199,6 +199,9 @@ void fields(auto& visit, Like<TransferCall> auto& m) {
 void fields(auto& visit, Like<MemberCall> auto& m) {
   visit(m.member, m.remove);
 }
+void fields(auto& visit, Like<SettingsCall> auto& m) {
+  visit(m.change);
+}
 void fields(auto& visit, Like<CatalogCall> auto& m) {
   visit(m.change);
 }
@@ -224,7 +227,8 @@ void fields(auto& visit, Like<Call> auto& m) {
     const bool needs_catalog = std::holds_alternative<CatalogCall>(m.body) ||
                                std::holds_alternative<DatabasesCall>(m.body) ||
                                std::holds_alternative<MountsCall>(m.body);
-    if (visit.version() < 20 && needs_catalog)
+    const bool needs_state = std::holds_alternative<SettingsCall>(m.body);
+    if ((visit.version() < 20 && needs_catalog) || (visit.version() < 21 && needs_state))
       return visit(m.id, m.term, m.timeout_us, CallBody(ReadIndexCall{}), m.context);
   }
   visit(m.id, m.term, m.timeout_us, m.body, m.context);
@@ -254,9 +258,13 @@ void fields(auto& visit, Like<KeyState> auto& m) {
 }
 void fields(auto& visit, Like<KnownAccounts> auto& m) {
   visit(m.accounts);
+  if (visit.version() >= 21) visit(m.settings);
 }
 void fields(auto& visit, Like<DatabasePage> auto& m) {
   visit(m.databases, m.has_more, m.main_bytes);
+  if (visit.version() < kVersionOfVolumes) return;
+  visit(m.main_disk_bytes);
+  for (auto& database : m.databases) visit(database.disk_bytes);
 }
 void fields(auto& visit, Like<MountList> auto& m) {
   visit(m.mounts, m.others_silent_ms);
@@ -285,6 +293,7 @@ void fields(auto& visit, Like<BackupReport> auto& m) {
   visit(m.index, m.complete_ms, m.due_ms, m.failure, m.checked_ms, m.checked_index,
         m.check_failure);
   if (visit.version() >= 20) visit(m.timeline);
+  if (visit.version() >= 21) visit(m.log_index, m.unrestorable, m.unrestorable_count);
 }
 void fields(auto& visit, Like<ClusterStatus> auto& m) {
   visit(m.cluster_id, m.mode, m.term, m.commit_index);
@@ -293,6 +302,7 @@ void fields(auto& visit, Like<ClusterStatus> auto& m) {
   visit(m.nodes);
   if (visit.version() >= 18) visit(m.backup);
   if (visit.version() >= 20) visit(m.write_refusal);
+  if (visit.version() >= 21) visit(m.is_upgraded);
 }
 void fields(auto& visit, Like<CallReply> auto& m) {
   visit(m.id, m.answer);

@@ -35,7 +35,7 @@ inline constexpr Enum kLast = Enum::undefined;
 template <>
 inline constexpr EntryKind kLast<EntryKind> = EntryKind::catalog;
 template <>
-inline constexpr CatalogChange::Kind kLast<CatalogChange::Kind> = CatalogChange::Kind::discard;
+inline constexpr CatalogChange::Kind kLast<CatalogChange::Kind> = CatalogChange::Kind::settings;
 template <>
 inline constexpr ConsistencyMode kLast<ConsistencyMode> = ConsistencyMode::dual_write;
 template <>
@@ -266,7 +266,10 @@ void fields(auto& visit, Like<DatabaseInfo> auto& m) {
 
 void fields(auto& visit, Like<CatalogChange> auto& m) {
   visit(m.kind, m.id, m.name, m.max_bytes, m.has_webhooks, m.clock_ms);
-  if (visit.version() >= kVersionOfVolumes) visit(m.is_volume);
+  if (visit.version() >= kVersionOfVolumes) visit(m.is_volume, m.accounts, m.settings);
+}
+void fields(auto& visit, Like<ClusterSettings> auto& m) {
+  visit(m.version, m.values);
 }
 
 }  // namespace quorate::wire

@@ -4,11 +4,16 @@
 #include <cassert>
 #include <utility>
 
+#include "core/commands/page_command.hpp"
+#include "core/runtime/contention.hpp"
 #include "core/wire/result_codec.hpp"
 #include "core/writing/write_limits.hpp"
 
 namespace quorate {
 namespace {
+
+// The commits of other databases wait for each part, until it is sent and flushed.
+constexpr std::size_t kContendedPartBytes = 256UL * 1024;
 
 // Returns outcomes that every node must know, as many as fit into `most_bytes` beside `bytes` of
 // changes. A single one may exceed that, but only by as much as a client's result may take.
@@ -27,6 +32,14 @@ std::vector<KnownTransaction> take_outcomes(WriteBatch& batch, std::size_t bytes
                      .result = result});
   }
   return known;
+}
+
+// Mounts and volumes read what they have written from their own files.
+bool has_only_files(const WriteBatch& batch) {
+  const auto writes_files = [](const Transaction& each) {
+    return is_page_command(each) || first_command<volume::VolumeStep>(each) != nullptr;
+  };
+  return !batch.transactions.empty() && std::ranges::all_of(batch.transactions, writes_files);
 }
 
 }  // namespace
@@ -58,22 +71,29 @@ void BatchDecider::send_part() {
   // Every node writes the changes several times, which may take much longer than the SQL. In a
   // larger batch, other transactions may be to blame, and in an empty one the engine is.
   const std::int64_t took_us = node_.now_us() - batch.begun_us;
-  if (batch.parts != 0 && took_us > to_us(node_.limits().busy_write_time) &&
+  const bool is_large =
+      batch.has_small_parts ? batch.logged_bytes >= part_bytes_ : batch.parts != 0;
+  if (is_large && took_us > to_us(node_.limits().busy_write_time) &&
       batch.transactions.size() == 1 &&
       (!batch.transactions.front().statements.empty() ||
        is_continuation(batch.transactions.front())) &&
       scheduler_.has_queued() && !batch.submissions.front().is_patient)
     return abandon(too_long(took_us));
 
+  // Where space is short, many batches would each reserve some, and none get enough.
+  const bool is_small = space_.is_ample() && process_contention.exists();
+  batch.has_small_parts |= is_small;
+  const std::size_t part_bytes =
+      is_small ? std::min(part_bytes_, kContendedPartBytes) : part_bytes_;
   const auto changes =
-      batch.is_sealed ? ChangesPart{.bytes = {}, .is_last = true} : draft_.changes(part_bytes_);
+      batch.is_sealed ? ChangesPart{.bytes = {}, .is_last = true} : draft_.changes(part_bytes);
   if (!changes) return fail_changes(changes.error());
   batch.is_sealed = changes->is_last;
   BatchRecord record{.id = batch.id,
                      .mode = batch.mode,
                      .part = batch.parts++,
                      .clock_us = batch.clock_us,
-                     .transactions = take_outcomes(batch, changes->bytes.size(), part_bytes_),
+                     .transactions = take_outcomes(batch, changes->bytes.size(), part_bytes),
                      .changes = changes->bytes};
   record.is_last = batch.is_sealed && batch.told == batch.transactions.size();
   batch.is_last_part = record.is_last;
@@ -81,8 +101,13 @@ void BatchDecider::send_part() {
   batch.payload = std::make_shared<const std::string>(encode(record));
   std::size_t unapplied_bytes = 0;
   for (const WriteBatch& each : batches_.in_flight) unapplied_bytes += each.logged_bytes;
-  if (!space_.has_room_for(batch.mode, batch.payload->size(), unapplied_bytes))
-    return refuse_for_space();
+  auto reserved = space_.reserve(batch.mode, {.bytes = batch.payload->size(),
+                                              .written_bytes = changes->written_bytes,
+                                              .earlier_bytes = unapplied_bytes,
+                                              .is_last = record.is_last});
+  if (!reserved)
+    return space_.waits_for_others() ? scheduler_.requeue(withdraw()) : refuse_for_space();
+  if (*reserved) batch.space.push_back(std::move(*reserved));
   batch.logged_bytes += batch.payload->size();
   if (batch.mode == ConsistencyMode::dual_write && node_.keeps(Rule::prepare_on_every_node))
     return prepare_everywhere(std::move(record));
@@ -116,7 +141,8 @@ void BatchDecider::propose() {
   consensus_.propose({.term = batch.term,
                       .kind = batch.kind,
                       .payload = batch.payload,
-                      .is_awaited = batch.mode == ConsistencyMode::dual_write},
+                      .is_awaited = batch.mode == ConsistencyMode::dual_write,
+                      .is_unhurried = has_only_files(batch)},
                      [this, proposal = proposals_](ProposalAnswer answer) {
                        node_.post([this, proposal, answer] { on_proposal(proposal, answer); });
                      });

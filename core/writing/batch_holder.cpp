@@ -6,6 +6,7 @@
 namespace quorate {
 
 Result<void> BatchHolder::hold(BatchRecord record) {
+  if (auto written = deferred_.write(); !written) return written;
   if (record.part == 0) held_.emplace(engine_, record);
   Result<void> added = held_->add(std::move(record));
   held_->since_us = node_.now_us();

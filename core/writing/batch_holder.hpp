@@ -7,16 +7,18 @@
 #include <optional>
 
 #include "core/host/node_runtime.hpp"
+#include "core/writing/deferred_batches.hpp"
 #include "core/writing/held_batch.hpp"
 
 namespace quorate {
 
 class BatchHolder {
  public:
-  BatchHolder(const NodeRuntime& node, EngineReplica& engine) : node_(node), engine_(engine) {}
+  BatchHolder(const NodeRuntime& node, EngineReplica& engine, DeferredBatches& deferred)
+      : node_(node), engine_(engine), deferred_(deferred) {}
 
   // Writes a part of a batch to the replica, on top of the parts before it, which must be held. On
-  // failure, nothing is held.
+  // failure, nothing is held. Deferred batches are written first.
   Result<void> hold(BatchRecord record);
   void release() { held_.reset(); }
 
@@ -27,6 +29,7 @@ class BatchHolder {
  private:
   const NodeRuntime& node_;
   EngineReplica& engine_;
+  DeferredBatches& deferred_;
   std::optional<HeldBatch> held_;
 };
 

@@ -29,9 +29,9 @@ class RestoreGate {
 class ControlEntries {
  public:
   ControlEntries(const NodeRuntime& node, const ClusterState& cluster, const NodeAccounts& accounts,
-                 const MemberChanges& members, const SpaceForWrites& space,
-                 const EngineReplica& engine, const ReplicaProgress& progress,
-                 WriteResponder& responder, const RestoreGate& restore_gate, BatchDecider& decider)
+                 const MemberChanges& members, SpaceForWrites& space, const EngineReplica& engine,
+                 const ReplicaProgress& progress, WriteResponder& responder,
+                 const RestoreGate& restore_gate, BatchDecider& decider)
       : node_(node),
         cluster_(cluster),
         accounts_(accounts),
@@ -47,11 +47,13 @@ class ControlEntries {
   void propose(Submission submission);
 
  private:
+  Result<std::string> accounts_payload(const Submission& submission) const;
+
   const NodeRuntime& node_;
   const ClusterState& cluster_;
   const NodeAccounts& accounts_;
   const MemberChanges& members_;
-  const SpaceForWrites& space_;
+  SpaceForWrites& space_;
   const EngineReplica& engine_;
   const ReplicaProgress& progress_;
   WriteResponder& responder_;

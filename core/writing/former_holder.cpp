@@ -15,16 +15,18 @@ constexpr std::chrono::microseconds kLongestPatience{250'000};
 
 }  // namespace
 
-FormerHolder::FormerHolder(const CoreLimits& limits)
-    : patience_us_(
-          std::min(kLongestPatience, std::chrono::microseconds(limits.turn_silence) / 2).count()) {}
+FormerHolder::FormerHolder(const CoreLimits& limits) : silence_(limits.turn_silence) {}
+
+std::int64_t FormerHolder::patience_us() const {
+  return std::min(kLongestPatience, std::chrono::microseconds(*silence_) / 2).count();
+}
 
 void FormerHolder::note_term(Term term, std::int64_t now_us) {
   if (std::exchange(term_, term) == term) return;
   has_heard_one_ = false;
   known_.clear();
   failed_.clear();
-  until_us_ = now_us + patience_us_;
+  until_us_ = now_us + patience_us();
 }
 
 bool FormerHolder::goes_first(const Transaction& step, bool overlaps, std::int64_t now_us) const {
@@ -40,7 +42,7 @@ bool FormerHolder::goes_first(const Transaction& step, bool overlaps, std::int64
 void FormerHolder::note(const Transaction& step, bool overlaps, std::int64_t now_us) {
   if (is_continuation(step)) {
     known_.insert(step.lock.id);
-    if (!std::exchange(has_heard_one_, true)) until_us_ = now_us + patience_us_;
+    if (!std::exchange(has_heard_one_, true)) until_us_ = now_us + patience_us();
     return;
   }
   known_.erase(step.lock.id);

@@ -40,7 +40,9 @@ class FormerHolder {
                std::int64_t now_us);
 
  private:
-  const std::int64_t patience_us_;
+  std::int64_t patience_us() const;
+
+  const Live<std::chrono::milliseconds> silence_;
   Term term_ = 0;
   std::int64_t until_us_ = 0;
   bool has_heard_one_ = false;

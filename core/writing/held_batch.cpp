@@ -21,6 +21,13 @@ Result<void> HeldBatch::add(BatchRecord record) {
 
 Result<void> HeldBatch::commit(Position position) {
   MetaChange change{.clock_us = clock_us_};
+  change.outcomes = keyed_outcomes_of(transactions, mode, position);
+  return engine_.commit_at(position, change);
+}
+
+std::vector<KeyedOutcome> keyed_outcomes_of(const std::vector<KnownTransaction>& transactions,
+                                            ConsistencyMode mode, Position position) {
+  std::vector<KeyedOutcome> outcomes;
   for (const KnownTransaction& transaction : transactions) {
     if (!transaction.key) continue;
     const KeptOutcome outcome{.request = transaction.key->request,
@@ -29,11 +36,11 @@ Result<void> HeldBatch::commit(Position position) {
                                           .term = position.term,
                                           .mode = mode,
                                           .result = transaction.result}};
-    change.outcomes.push_back({.key = transaction.key->key,
-                               .keep_us = transaction.key->keep_us,
-                               .bytes = encode(outcome)});
+    outcomes.push_back({.key = transaction.key->key,
+                        .keep_us = transaction.key->keep_us,
+                        .bytes = encode(outcome)});
   }
-  return engine_.commit_at(position, change);
+  return outcomes;
 }
 
 Result<MetaChange> meta_change_of(const Entry& entry) {

@@ -47,6 +47,10 @@ class HeldBatch {
   std::string cut_;
 };
 
+// Returns what is stored for the transactions with a key, in a batch that commits at this position.
+std::vector<KeyedOutcome> keyed_outcomes_of(const std::vector<KnownTransaction>& transactions,
+                                            ConsistencyMode mode, Position position);
+
 // Returns what an entry that is no batch changes besides the position. Errors: corrupt.
 Result<MetaChange> meta_change_of(const Entry& entry);
 

@@ -26,7 +26,8 @@ OutcomeLookup::OutcomeLookup(const NodeRuntime& node, const ClusterState& cluste
 }
 
 Result<std::optional<KeptOutcome>> OutcomeLookup::kept_under(const std::string& key) const {
-  const auto bytes = engine_.find_outcome(key);
+  Result<std::optional<std::string>> bytes = progress_.deferred.find_outcome(key);
+  if (!*bytes) bytes = engine_.find_outcome(key);
   if (!bytes) return fail(bytes);
   if (!*bytes) return std::nullopt;
   auto kept = decode_kept_outcome(**bytes);

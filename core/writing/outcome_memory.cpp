@@ -2,14 +2,12 @@
 
 #include <utility>
 
-#include "core/cluster/database_info.hpp"
-
 namespace quorate {
 namespace {
 
-// Calls `use` with a name that no other database has. `main` has a memory of its own.
-auto with_name_in(DatabaseId database, const std::string& name, auto use) {
-  return database == kMainDatabase ? use(name) : use(database_id_text(database) + name);
+// Returns a name that no other database has.
+std::string name_in(DatabaseId database, const std::string& name) {
+  return std::to_string(database) + ' ' + name;
 }
 
 std::size_t hash_of_key(DatabaseId database, const std::string& key) {
@@ -21,13 +19,12 @@ std::size_t hash_of_key(DatabaseId database, const std::string& key) {
 void OutcomeMemory::remember(DatabaseId database, const std::string& id, Index index,
                              const Result<WriteReceipt>& outcome) {
   const std::lock_guard lock(mutex_);
-  with_name_in(database, id,
-               [&](const auto& name) { by_id_.remember(name, index, outcome, database); });
+  by_id_.remember(name_in(database, id), index, outcome, database);
 }
 
 OutcomeMemory::Known OutcomeMemory::find(DatabaseId database, const std::string& id) const {
   const std::lock_guard lock(mutex_);
-  return with_name_in(database, id, [&](const auto& name) { return by_id_.find(name); });
+  return by_id_.find(name_in(database, id));
 }
 
 bool OutcomeMemory::reaches_back_to(DatabaseId database, Index since) const {
@@ -38,12 +35,12 @@ bool OutcomeMemory::reaches_back_to(DatabaseId database, Index since) const {
 void OutcomeMemory::remember_key(DatabaseId database, const std::string& key, Index index,
                                  const Result<WriteReceipt>& outcome) {
   const std::lock_guard lock(mutex_);
-  with_name_in(database, key, [&](const auto& name) { by_key_.remember(name, index, outcome); });
+  by_key_.remember(name_in(database, key), index, outcome);
 }
 
 OutcomeMemory::Known OutcomeMemory::find_key(DatabaseId database, const std::string& key) const {
   const std::lock_guard lock(mutex_);
-  return with_name_in(database, key, [&](const auto& name) { return by_key_.find(name); });
+  return by_key_.find(name_in(database, key));
 }
 
 void OutcomeMemory::note_failure(DatabaseId database, const std::string& key, std::int64_t now_us) {

@@ -7,13 +7,17 @@
 #include <deque>
 
 #include "core/consensus/types.hpp"
+#include "core/writing/deferred_batches.hpp"
 
 namespace quorate {
 
 struct ReplicaProgress {
+  // Count as applied, but are not in the engine yet.
+  DeferredBatches& deferred;
   // Entries of other databases count as applied once those of this one before them are.
   Position applied;
-  // [any] The index of `applied`.
+  // [any] How far reads see: the index of `applied` or, while batches are deferred, one before
+  // them.
   std::atomic<Index> applied_index = 0;
   // [any] The last entry of this database itself that is applied.
   std::atomic<Index> own_index = 0;

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "core/host/submission.hpp"
+#include "core/storage/space_ledger.hpp"
 #include "core/wire/batch_codec.hpp"
 
 namespace quorate {
@@ -78,6 +79,10 @@ struct WriteBatch {
   // Number and total size of the parts so far.
   std::uint32_t parts = 0;
   std::size_t logged_bytes = 0;
+  // The disk space for them.
+  std::vector<SpaceReservation> space = {};
+  // Some parts were made smaller than usual, for the sake of other databases.
+  bool has_small_parts = false;
   // Number of transactions whose outcomes are in the parts so far, where other nodes need them.
   std::size_t told = 0;
   // The engine has returned all changes.

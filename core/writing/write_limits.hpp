@@ -22,7 +22,8 @@ class WriteLimits {
  public:
   WriteLimits(const NodeRuntime& node, const ClusterState& cluster, StallWatch& stall_watch,
               const WriteRouter& router, const SpaceForWrites& space,
-              const UndecidedBatches& batches, WriteScheduler& scheduler, CulpritWatch& culprits)
+              const UndecidedBatches& batches, WriteScheduler& scheduler, CulpritWatch& culprits,
+              DeferredBatches& deferred)
       : node_(node),
         cluster_(cluster),
         stall_watch_(stall_watch),
@@ -30,7 +31,8 @@ class WriteLimits {
         space_(space),
         batches_(batches),
         scheduler_(scheduler),
-        culprits_(culprits) {}
+        culprits_(culprits),
+        deferred_(deferred) {}
 
   // Returns the limits for running the batch of these submissions. Both must stay in place
   // meanwhile.
@@ -38,6 +40,7 @@ class WriteLimits {
 
  private:
   bool may_keep_others_waiting(const Transaction& transaction) const;
+  Error missed_deadline(const Submission& submission, std::int64_t took_us) const;
   std::optional<Error> reason_to_stop(Submission& submission, const Transaction& transaction,
                                       bool others_wait, std::chrono::microseconds ran);
   std::optional<Error> why_not_define() const;
@@ -50,6 +53,7 @@ class WriteLimits {
   const UndecidedBatches& batches_;
   WriteScheduler& scheduler_;
   CulpritWatch& culprits_;
+  DeferredBatches& deferred_;
   WriteAllowance allowance_;
 };
 

@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "core/commands/page_command.hpp"
+#include "core/runtime/executor.hpp"
 #include "core/writing/maintenance.hpp"
 
 namespace quorate {
@@ -27,8 +28,7 @@ Digest progress_before(const Transaction& step) {
 }  // namespace
 
 WriteLock::WriteLock(const CoreLimits& limits)
-    : silence_us_(std::chrono::microseconds(limits.turn_silence).count()),
-      time_us_(std::chrono::microseconds(limits.turn_time).count()) {}
+    : silence_(limits.turn_silence), time_(limits.turn_time), release_(limits.compatibility) {}
 
 bool WriteLock::is_holder(const Transaction& step) const {
   return holder_ && step.lock.id == holder_->id && user_of_step(step) == holder_->user;
@@ -55,7 +55,7 @@ void WriteLock::note(const Transaction& step, const Result<TransactionResult>& r
   if (step.key) holder_->key = step.key->key;
   holder_->last_step_us = now_us;
   holder_->via = via;
-  holder_->has_changed_schema |= result && changes_schema(step);
+  holder_->has_changed_schema |= result && is_unlimited_change(step, release_);
   holder_->holds_writer = holds_writer(step);
   if (holder_->holds_writer) holder_->since_us = now_us;
   holder_->progress = progress_before(step);
@@ -68,15 +68,15 @@ void WriteLock::note(const Transaction& step, const Result<TransactionResult>& r
 
 std::int64_t WriteLock::held_until_us() const {
   if (!holder_) return 0;
-  if (holder_->holds_writer) return holder_->since_us + std::max(silence_us_, time_us_);
+  if (holder_->holds_writer) return holder_->since_us + std::max(to_us(silence_), to_us(time_));
   const int halvings = silent_user_ == holder_->user ? halvings_ : 0;
-  const std::int64_t silent_us = holder_->last_step_us + (silence_us_ >> halvings);
-  return has_changed_schema() ? silent_us : std::min(silent_us, holder_->since_us + time_us_);
+  const std::int64_t silent_us = holder_->last_step_us + (to_us(silence_) >> halvings);
+  return has_changed_schema() ? silent_us : std::min(silent_us, holder_->since_us + to_us(time_));
 }
 
 bool WriteLock::is_overdue(std::int64_t now_us) const {
   return holder_ && !holder_->holds_writer && !has_changed_schema() &&
-         now_us >= holder_->since_us + time_us_;
+         now_us >= holder_->since_us + to_us(time_);
 }
 
 bool WriteLock::is_expired(std::int64_t now_us) const {
@@ -86,7 +86,7 @@ bool WriteLock::is_expired(std::int64_t now_us) const {
 
 bool WriteLock::set_aside(std::int64_t now_us) {
   if (!holder_) return false;
-  const bool is_silent = !is_overdue(now_us) || now_us >= holder_->last_step_us + silence_us_;
+  const bool is_silent = !is_overdue(now_us) || now_us >= holder_->last_step_us + to_us(silence_);
   if (is_silent) {
     halvings_ = silent_user_ == holder_->user ? std::min(halvings_ + 1, kMostHalvings) : 1;
     silent_user_ = holder_->user;

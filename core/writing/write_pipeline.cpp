@@ -20,7 +20,7 @@ WritePipeline::WritePipeline(const ReplicaHost& host, const Options& options)
                  responder_),
       culprits_(host.node, host.cluster, host.stall_watch, host.consensus, options.writer_cpu_us),
       limits_(host.node, host.cluster, host.stall_watch, host.router, host.write_space, batches_,
-              scheduler_, culprits_),
+              scheduler_, culprits_, options.progress.deferred),
       runner_(host.node, host.cluster, host.health, host.router, host.write_space, options.draft,
               options.progress, options.outcomes, batches_, scheduler_, responder_, culprits_,
               limits_),

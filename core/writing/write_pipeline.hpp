@@ -55,16 +55,12 @@ class WritePipeline final : private WriteStages {
   std::optional<std::int64_t> busy_until_us() const { return scheduler_.busy_until_us(); }
 
   // Whether no write is queued or undecided. The write lock may be held.
-  bool is_idle() const { return batches_.empty() && !scheduler_.has_queued(); }
+  bool is_idle() const { return batches_.empty() && scheduler_.queued() == 0; }
   BatchDecider& decider() { return decider_; }
   // [any]
   CulpritWatch& culprits() { return culprits_; }
   void on_unreachable(const NodeId& node) { scheduler_.on_unreachable(node); }
 
-  // Sends the answer, which depends only on committed data, once leadership is confirmed.
-  void confirm(Submission submission, Result<WriteReceipt> answer) {
-    responder_.confirm(std::move(submission), std::move(answer));
-  }
   Result<CallResponse> state_of_key(const std::string& key) const {
     return responder_.state_of_key(key);
   }

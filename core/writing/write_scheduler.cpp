@@ -63,10 +63,15 @@ std::optional<std::int64_t> WriteScheduler::busy_until_us() const {
   return lock_.held_until_us();
 }
 
+bool WriteScheduler::has_queued_degrade() const {
+  return queue_.has_any(
+      [](const Submission& each) { return each.change && each.change->member.out; });
+}
+
 bool WriteScheduler::may_prepare() const {
   if (!health_.is_running() || node_.is_stopped() || !cluster_.leads || !progress_.to_apply.empty())
     return false;
-  if (space_.writes_wait()) return false;
+  if (space_.writes_wait() || progress_.deferred.has_failed()) return false;
   // A new leader first applies everything that was committed before its term. That is done once its
   // own first entry is applied.
   return progress_.applied.index >= cluster_.leadership.term_start ||
@@ -81,14 +86,22 @@ void WriteScheduler::schedule() {
   });
 }
 
+// A size limit is checked against what the engine has, and a new draft begins with that.
+bool WriteScheduler::needs_current_engine() const {
+  const DeferredBatches& deferred = progress_.deferred;
+  if (deferred.affects_size_limit() && space_.has_size_limit()) return true;
+  return (deferred.has_foreign() || (is_draining_ && batches_.empty())) &&
+         node_.keeps(Rule::draft_has_deferred);
+}
+
 void WriteScheduler::process_queue() {
   while (may_prepare()) {
+    if (needs_current_engine() && !progress_.deferred.write()) break;
     if (batches_.empty()) is_draining_ = false;
     const std::int64_t now = node_.now_us();
-    // Other databases than `main` may be opened long after the election.
-    former_holder_.note_term(cluster_.leadership.term, node_.database() == kMainDatabase
-                                                           ? now
-                                                           : cluster_.leadership_since_us);
+    // A database may be opened long after the election.
+    const std::int64_t elected_us = cluster_.leadership_since_us;
+    former_holder_.note_term(cluster_.leadership.term, opened_us_ <= elected_us ? now : elected_us);
     if (const auto until = queue_.gathers_until(now)) return go_on_at(*until);
     if (!advance(now)) break;
   }

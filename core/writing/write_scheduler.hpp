@@ -81,8 +81,12 @@ class WriteScheduler {
   void submit(Submission&& submission);
   // [any]
   std::size_t queued() const { return queue_.size(); }
-  // [any]
-  bool has_queued() const { return !queue_.empty(); }
+  // [any] Whether a write is queued that cannot wait for a long transaction.
+  bool has_queued() const {
+    return queue_.has_any([](const Submission& each) { return !each.can_wait; });
+  }
+  // [any] Whether a change is queued that takes a node out of dual_write.
+  bool has_queued_degrade() const;
   // Whether a transaction with this key is queued or has the write lock.
   bool has_key(const std::string& key) const { return lock_.has_key(key) || queue_.has_key(key); }
 
@@ -157,6 +161,7 @@ class WriteScheduler {
   void go_on_at(std::int64_t when_us);
   bool advance(std::int64_t now_us);
   std::int64_t closing_due_us() const;
+  bool needs_current_engine() const;
   bool may_run(std::int64_t now_us) const;
   bool overlaps(const Submission& submission) const;
   bool is_draft_free() const;
@@ -194,6 +199,7 @@ class WriteScheduler {
   std::atomic<bool> is_scheduled_ = false;
   // When the next timer fires; 0 if none is set.
   std::int64_t timer_us_ = 0;
+  const std::int64_t opened_us_ = node_.now_us();
 };
 
 }  // namespace quorate

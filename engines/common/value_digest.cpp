@@ -1,22 +1,12 @@
 #include "engines/common/value_digest.hpp"
 
-#include <xxhash.h>
-
-#include <new>
 #include <type_traits>
+
+#include "core/util/running_digest.hpp"
 
 namespace quorate {
 
-struct ValueDigest::Stream {
-  Stream() : state(XXH3_createState()) {
-    if (state == nullptr) throw std::bad_alloc();
-  }
-  ~Stream() { XXH3_freeState(state); }
-  Stream(const Stream&) = delete;
-  Stream& operator=(const Stream&) = delete;
-
-  XXH3_state_t* state;
-};
+struct ValueDigest::Stream : RunningDigest {};
 
 ValueDigest::ValueDigest() : buffer_(std::make_unique_for_overwrite<char[]>(kBufferBytes)) {}
 ValueDigest::~ValueDigest() = default;
@@ -30,11 +20,11 @@ void ValueDigest::reset() {
 void ValueDigest::stream_bytes(const void* bytes, std::size_t size) {
   if (!streaming_) {
     if (!stream_) stream_ = std::make_unique<Stream>();
-    XXH3_128bits_reset(stream_->state);
+    stream_->reset();
     streaming_ = true;
   }
-  XXH3_128bits_update(stream_->state, buffer_.get(), buffered_);
-  XXH3_128bits_update(stream_->state, bytes, size);
+  stream_->add(buffer_.get(), buffered_);
+  stream_->add(static_cast<const char*>(bytes), size);
   buffered_ = 0;
 }
 
@@ -64,10 +54,9 @@ void ValueDigest::add_digest(const Digest& digest) {
 
 Digest ValueDigest::finish() {
   if (!streaming_) return digest_of({buffer_.get(), buffered_});
-  XXH3_128bits_update(stream_->state, buffer_.get(), buffered_);
+  stream_->add(buffer_.get(), buffered_);
   buffered_ = 0;
-  const XXH128_hash_t hash = XXH3_128bits_digest(stream_->state);
-  return {hash.high64, hash.low64};
+  return stream_->digest();
 }
 
 }  // namespace quorate

@@ -15,6 +15,7 @@
 #include "engines/sqlite/import/plain_database.hpp"
 #include "engines/sqlite/import/snapshot_file.hpp"
 #include "engines/sqlite/legacy/row_copy.hpp"
+#include "engines/sqlite/pages/batch_group.hpp"
 #include "engines/sqlite/pages/mount_notes.hpp"
 #include "engines/sqlite/read/checked_reader.hpp"
 #include "engines/sqlite/read/sqlite_cursor.hpp"
@@ -193,8 +194,12 @@ Result<void> SqliteEngine::change_copy(Change change) {
   if (!done) release();
   file_->stored_index = get_version().index;
   file_->terms.note(get_version());
-  if (writer_ && !writer_->draft().follow_copy()) drop_draft();
+  if (copy_ != nullptr) move_draft_to(copy_->row().pages_digest);
   return done;
+}
+
+void SqliteEngine::move_draft_to(std::uint64_t digest) {
+  if (writer_ && !writer_->draft().follow_copy(digest)) drop_draft();
 }
 
 Result<void> SqliteEngine::apply(std::string_view changes) {
@@ -204,6 +209,43 @@ Result<void> SqliteEngine::apply(std::string_view changes) {
 Result<void> SqliteEngine::commit_at(Position position, const MetaChange& change) {
   file_->terms.note(position);
   return change_copy([&] { return replica().commit_at(position, change); });
+}
+
+// A read that finds deferred batches waits for another thread, and for their commit.
+std::size_t SqliteEngine::batches_before_grouping() const {
+  constexpr std::size_t kUnreadBatches = 32;
+  return kUnreadBatches;
+}
+
+// A history changes with the clock of each entry, and the draft reads it from the copy.
+std::optional<GroupCommitter::BatchSize> SqliteEngine::size_in_group(std::string_view changes) {
+  const auto size = guarded([&]() -> Result<std::optional<BatchSize>> {
+    if (copy_ == nullptr || !copy_->committed()->is_level || !copy_->history().is_empty())
+      return std::nullopt;
+    return size_of_groupable(changes, copy_->layout(), copy_->row().sqlite_version);
+  });
+  return size.value_or(std::nullopt);
+}
+
+Result<void> SqliteEngine::commit_group(std::span<const CommittedBatch> batches) {
+  if (get_version() == batches.back().position) return {};
+  // The limits of a client's statement that is running do not apply.
+  const RequestGuard::Scope unguarded;
+  for (const CommittedBatch& batch : batches) file_->terms.note(batch.position);
+  return change_copy([&] {
+    const BatchGroup group = group_of(copy_->progress(), batches);
+    const Position before = copy_->row().progress.applied;
+    Result<void> done = guarded([&] { return copy_->commit_group(group); });
+    // The file may have taken the group although the state has not.
+    if (copy_->row().progress.applied != before) {
+      for (const std::uint64_t digest : group.digests) move_draft_to(digest);
+    }
+    return done;
+  });
+}
+
+bool SqliteEngine::can_commit_during_transaction() const {
+  return !is_within_allocator();
 }
 
 void SqliteEngine::release() noexcept {
@@ -337,6 +379,11 @@ Result<void> SqliteEngine::make_snapshot_of(const std::filesystem::path& file,
     }
     return sync_file(file);
   });
+}
+
+// Earlier releases pad a base, and that is cut off.
+bool SqliteEngine::appends_to_base(const std::filesystem::path& file, std::uint64_t bytes) const {
+  return guarded([&]() -> Result<bool> { return size_of_pages(file) == bytes; }).value_or(false);
 }
 
 Result<void> SqliteEngine::restore(const std::filesystem::path& source) {

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <memory>
 
+#include "core/storage/group_committer.hpp"
 #include "core/storage/replicated_engine.hpp"
 #include "core/storage/snapshot_pipe.hpp"
 
@@ -15,7 +16,7 @@ class PageCopy;
 class SqliteCopy;
 class Writer;
 
-class SqliteEngine : public ReplicatedEngine, public SnapshotSource {
+class SqliteEngine : public ReplicatedEngine, public SnapshotSource, public GroupCommitter {
  public:
   // Opens the database, creating it if it does not exist. Throws SQLite::Exception and ThrownError.
   explicit SqliteEngine(const EngineOptions& options);
@@ -56,6 +57,11 @@ class SqliteEngine : public ReplicatedEngine, public SnapshotSource {
   Result<void> free_space() override;
   bool is_held_up_by_readers() const override;
 
+  std::size_t batches_before_grouping() const override;
+  std::optional<BatchSize> size_in_group(std::string_view changes) override;
+  Result<void> commit_group(std::span<const CommittedBatch> batches) override;
+  bool can_commit_during_transaction() const override;
+
   Result<Position> snapshot(const std::filesystem::path& target) override;
   Result<void> stream_snapshot(SnapshotPipe& pipe) override;
   Result<Position> backup(const std::filesystem::path& target) override;
@@ -63,6 +69,7 @@ class SqliteEngine : public ReplicatedEngine, public SnapshotSource {
   Result<void> make_snapshot_of(const std::filesystem::path& file, const ClusterMeta& meta,
                                 const std::vector<KeyedOutcome>& outcomes,
                                 ContentFormat format) override;
+  bool appends_to_base(const std::filesystem::path& file, std::uint64_t bytes) const override;
   Result<void> restore(const std::filesystem::path& source) override;
   std::string guess_snapshot(std::uint64_t offset, std::size_t size) const override;
 
@@ -79,6 +86,7 @@ class SqliteEngine : public ReplicatedEngine, public SnapshotSource {
   Writer& writer();
   template <typename Change>
   Result<void> change_copy(Change change);
+  void move_draft_to(std::uint64_t digest);
   Result<Position> copy_to(const std::filesystem::path& target, bool with_state) const;
   Result<void> replace_file(const std::filesystem::path& adopted);
 

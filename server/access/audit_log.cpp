@@ -41,6 +41,9 @@ void AuditLog::record(const AuditEvent& event) const {
     // An undo lists rows, which do not belong in a log.
     answer.erase("changes");
     answer.erase("conflicts");
+    if (answer.contains("scope"))
+      answer = JsonTree{{"name", answer.value("name", "")},
+                        {"value", answer.value("value", JsonTree())}};
     json["answer"] = std::move(answer);
   }
   const std::string line = to_text(json);

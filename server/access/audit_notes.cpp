@@ -18,7 +18,8 @@ void Authenticator::note_change(const HttpRequest& request, const HttpResponse& 
   constexpr std::size_t kLongestPath = 200;
   constexpr std::size_t kLongestAnswer = 2'000;
   const unsigned status = response.status;
-  const bool is_told = status < 300 && response.body.size() <= kLongestAnswer;
+  const bool is_told = status < 300 && (response.body.size() <= kLongestAnswer ||
+                                        request.path.starts_with("/v1/settings/"));
   const bool is_refused = status == 401 || status == 403 || status == 429;
   // A standby asks for ownership several times a second, for as long as the owner lives.
   const bool is_failed_takeover = request.method == HttpMethod::put &&

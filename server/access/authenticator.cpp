@@ -70,19 +70,16 @@ bool must_ask_leader(Permission needed) {
   return is_of_admins(needed) || needed == Permission::all_tables;
 }
 
+bool is_in_main(const HttpRequest& request) {
+  return request.database_id == kMainDatabase;
+}
+
 // Whether the request is for a database in which its client has no role.
 bool is_for_hidden(const Authenticator::Found& found, const HttpRequest& request,
                    Permission needed) {
   if (!found || found->has_role) return false;
-  return request.database_id != kMainDatabase || needed == Permission::user ||
-         needed == Permission::all_tables || needed == Permission::database_admin;
-}
-
-Authenticator::Found unless_hidden(Authenticator::Found found, const HttpRequest& request,
-                                   Permission needed) {
-  if (!is_for_hidden(found, request, needed)) return found;
-  const std::string_view name = request.database_name.empty() ? kMainName : request.database_name;
-  return std::unexpected(problem_response(unknown_database(name), request.context.id));
+  return !is_in_main(request) || needed == Permission::user || needed == Permission::all_tables ||
+         needed == Permission::database_admin;
 }
 
 // `time` is 0 if only too many others want to log in.
@@ -153,7 +150,7 @@ Authenticator::Authenticator(Cluster& cluster, const AuditLog& audit, AccessOpti
 // be certain, because then everybody may do everything. Returns null if it has to wait.
 Authenticator::KnownAccounts Authenticator::certain_accounts() {
   if (!is_settled_) {
-    // While only writes wait for an upgrade, the users are known.
+    // While only `main` or its upgrade is awaited, the users are known.
     const Result<void> ready = cluster_.check_ready();
     if (ready || ready.error().code == ErrorCode::not_supported)
       is_settled_ = cluster_.known_accounts() != nullptr;
@@ -210,17 +207,18 @@ std::optional<Authenticator::Found> Authenticator::identify_at_once(const HttpRe
 // A provider may sign with a key as soon as it has published it.
 asio::awaitable<void> Authenticator::wait_for_key(const HttpRequest& request) {
   const auto token = after_scheme(request.headers.find("Authorization"), "Bearer");
-  if (!token || !options_.jwt->lacks_key_of(*token)) co_return;
+  const std::shared_ptr<JwtVerifier> jwt = options_.jwt();
+  if (!token || !jwt || !jwt->lacks_key_of(*token)) co_return;
   // Anybody can make up a key, so most connections stay free for others.
   const std::size_t most = std::max<std::size_t>(options_.concurrent_logins / 2, 1);
   const SharedSlots::Slot slot = key_waits_.take(client_key(request), most);
-  if (slot) co_await options_.jwt->renew_keys();
+  if (slot) co_await jwt->renew_keys();
 }
 
 asio::awaitable<Authenticator::Found> Authenticator::identify(const HttpRequest& request,
                                                               Permission needed) {
   if (std::optional<Found> found = identify_at_once(request, needed)) co_return std::move(*found);
-  if (options_.jwt) co_await wait_for_key(request);
+  co_await wait_for_key(request);
   KnownAccounts known = certain_accounts();
   if (!known) known = co_await accounts();
   // Its own copy is no newer than what it knows about users.
@@ -244,10 +242,10 @@ asio::awaitable<Authenticator::Found> Authenticator::identify(const HttpRequest&
   FirstLook look = identify_among(known, request);
   if (auto* given = std::get_if<PasswordLogin>(&look)) {
     Found checked = co_await check_password(known, request, std::move(*given));
-    co_return unless_hidden(std::move(checked), request, needed);
+    co_return unless_hidden(std::move(checked), *known, request, needed);
   }
   if (const auto* why = std::get_if<Refusal>(&look)) co_return refuse(request, *why);
-  co_return unless_hidden(std::get<Found>(std::move(look)), request, needed);
+  co_return unless_hidden(std::get<Found>(std::move(look)), *known, request, needed);
 }
 
 Authenticator::FirstLook Authenticator::identify_among(const KnownAccounts& accounts,
@@ -312,10 +310,10 @@ Authenticator::FirstLook Authenticator::check_token(const KnownAccounts& account
                                                     std::string_view text,
                                                     const HttpRequest& request) {
   // Two dots set the parts of a JWT apart, and Quorate's own tokens have none.
-  if (options_.jwt && text.contains('.')) {
-    Result<JwtLogin> login = options_.jwt->check(text);
+  if (const auto jwt = text.contains('.') ? options_.jwt() : nullptr) {
+    Result<JwtLogin> login = jwt->check(text);
     if (!login) return Refusal{.user = "", .detail = login.error().message};
-    if (request.database_id == kMainDatabase && !login->refusal_in_main.empty())
+    if (is_in_main(request) && !login->refusal_in_main.empty())
       return Refusal{.user = "", .detail = login->refusal_in_main};
     const std::string user = login->person.user;
     if (!is_user_name(user)) {
@@ -390,6 +388,17 @@ asio::awaitable<Authenticator::Found> Authenticator::check_password(KnownAccount
   FirstLook look = log_in(accounts, given.login(), "password", request);
   if (const auto* why = std::get_if<Refusal>(&look)) co_return refuse(request, *why);
   co_return std::get<Found>(std::move(look));
+}
+
+// Every cluster has `main`, so its error gives nothing away.
+Authenticator::Found Authenticator::unless_hidden(Found found, const Accounts& accounts,
+                                                  const HttpRequest& request,
+                                                  Permission needed) const {
+  if (!is_for_hidden(found, request, needed)) return found;
+  Error error = unknown_database(request.database_name);
+  if (is_in_main(request))
+    error.message = no_role_in_main(own_databases(accounts, *found), options_.databases);
+  return std::unexpected(problem_response(error, request.context.id));
 }
 
 Authenticator::Found Authenticator::refuse(const HttpRequest& request, const Refusal& why) {

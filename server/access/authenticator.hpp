@@ -24,6 +24,7 @@
 
 namespace quorate {
 
+class DatabaseDirectory;
 class JwtVerifier;
 
 struct AccessOptions {
@@ -35,9 +36,11 @@ struct AccessOptions {
   std::string admin_token = {};
   // Whether another node has such a token. Clients must log in here too, then. Thread-safe.
   std::function<bool()> peer_has_admin_token = [] { return false; };
-  // Null: tokens of an identity provider are not accepted.
-  std::shared_ptr<JwtVerifier> jwt = {};
+  // Returns null while tokens of an identity provider are not accepted. Thread-safe.
+  std::function<std::shared_ptr<JwtVerifier>()> jwt = [] { return nullptr; };
   std::size_t concurrent_logins = 1'000;
+  // For the names in error messages. Null if the engine has only `main`.
+  const DatabaseDirectory* databases = nullptr;
 };
 
 class Authenticator {
@@ -100,6 +103,8 @@ class Authenticator {
   bool needs_no_users() const {
     return options_.is_local && options_.admin_token.empty() && !options_.peer_has_admin_token();
   }
+  Found unless_hidden(Found found, const Accounts& accounts, const HttpRequest& request,
+                      Permission needed) const;
   Found refuse(const HttpRequest& request, const Refusal& why);
   void note_login(const HttpRequest& request, std::string_view user, std::string_view credential,
                   std::string_view role = {});

@@ -1,8 +1,10 @@
 #include "server/access/database_roles.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "core/cluster/database_info.hpp"
+#include "core/coordinator/database_directory.hpp"
 #include "server/access/jwt_claims.hpp"
 
 namespace quorate {
@@ -11,8 +13,8 @@ namespace {
 // Returns null if the token does not name the database.
 const JwtPerson* claimed_person(const JwtLogin& jwt, DatabaseId id, std::string_view name) {
   if (jwt.databases.empty()) return nullptr;
-  auto found = jwt.databases.find(id == kMainDatabase ? kMainName : name);
-  if (found == jwt.databases.end() && id != kMainDatabase)
+  auto found = jwt.databases.find(uses_grants(id) ? name : kMainName);
+  if (found == jwt.databases.end() && uses_grants(id))
     found = jwt.databases.find(std::string(kClaimedIdPrefix) + database_id_text(id));
   return found == jwt.databases.end() ? nullptr : &found->second;
 }
@@ -38,11 +40,11 @@ Result<Identity> identity_in(const Accounts& accounts, Login login, SharedValue<
   const bool is_limited = jwt ? jwt->is_limited || login.user != jwt->person.user
                               : limit_of_token(accounts, login).has_value();
   const bool needs_no_claim =
-      !jwt || (!is_limited && (id == kMainDatabase || user->role == UserRole::admin));
+      !jwt || (!is_limited && (!uses_grants(id) || user->role == UserRole::admin));
   const std::optional<DatabaseRole> found =
       needs_no_claim || login.is_claimed ? accounts.role_of(login) : std::nullopt;
-  const bool is_tenant =
-      is_limited || (user->has_had_grant && !allows_anything(user->role, user->tables));
+  const bool is_tenant = is_limited || user->role == UserRole::database_admin ||
+                         (user->has_had_grant && !allows_anything(user->role, user->tables));
   return Identity{.user = person == nullptr ? user->name : person->name,
                   .role = found ? found->role : UserRole::none,
                   .rights = found ? found->rights : SharedValue<Rights>(Rights{}),
@@ -65,14 +67,13 @@ OwnDatabases own_databases(const Accounts& accounts, const Identity& identity) {
   OwnDatabases own;
   if (!identity.login) return own;
   const auto consider = [&](std::optional<DatabaseId> id) {
-    if (id && *id != kMainDatabase && has_role_in(accounts, identity, *id, ""))
-      own.ids.push_back(*id);
+    if (id && uses_grants(*id) && has_role_in(accounts, identity, *id, "")) own.ids.push_back(*id);
   };
   if (identity.jwt) {
     for (const auto& [name, person] : identity.jwt->databases) {
       if (name.starts_with(kClaimedIdPrefix))
         consider(parse_database_id(std::string_view(name).substr(kClaimedIdPrefix.size())));
-      else if (name != kMainName && check_database_name(name))
+      else if (is_catalog_name(name))
         own.names.push_back(name);
     }
   } else if (const std::optional<DatabaseId> only = limit_of_token(accounts, *identity.login)) {
@@ -84,6 +85,22 @@ OwnDatabases own_databases(const Accounts& accounts, const Identity& identity) {
     });
   }
   return own;
+}
+
+std::string no_role_in_main(OwnDatabases own, const DatabaseDirectory* directory) {
+  constexpr std::size_t kMaxNames = 10;
+  for (const DatabaseId id : own.ids) {
+    if (directory == nullptr || own.names.size() > kMaxNames) break;
+    if (auto info = directory->known_database(id)) own.names.push_back(std::move(info->name));
+  }
+  std::ranges::sort(own.names);
+  std::string message = "This login has no permissions in main.";
+  if (own.names.empty()) return message + " GET /v1/databases lists its databases.";
+  message += " Its databases: " + own.names.front();
+  for (std::size_t i = 1; i < std::min(own.names.size(), kMaxNames); ++i)
+    message += ", " + own.names[i];
+  if (own.names.size() > kMaxNames) message += " and more";
+  return message + ". Choose one with --database NAME, or with /db/NAME before the path.";
 }
 
 }  // namespace quorate

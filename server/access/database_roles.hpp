@@ -11,6 +11,8 @@
 
 namespace quorate {
 
+class DatabaseDirectory;
+
 // Returns who they are in one database, whose name may be empty for `main`. With `jwt`, that
 // chooses the user of `login`. Error: not_found, if there is no such user.
 Result<Identity> identity_in(const Accounts& accounts, Login login, SharedValue<JwtLogin> jwt,
@@ -29,5 +31,9 @@ struct OwnDatabases {
 
 // Not for an admin of the cluster, who has all.
 OwnDatabases own_databases(const Accounts& accounts, const Identity& identity);
+
+// Returns the message for a client without a role in `main`, with the names of their first few
+// databases as far as `directory` knows them. That may be null.
+std::string no_role_in_main(OwnDatabases own, const DatabaseDirectory* directory);
 
 }  // namespace quorate

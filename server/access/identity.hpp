@@ -23,7 +23,7 @@ struct Identity {
   // If not, the request's database must look like one that does not exist.
   bool has_role = true;
   // Their role in `main`. nullopt for a tenant, who has a role in some databases and none in the
-  // cluster: by their grants, their token or its claims.
+  // cluster: by their role, their grants, their token or its claims.
   std::optional<UserRole> cluster_role = UserRole::admin;
   // Only for a token of an identity provider.
   SharedValue<JwtLogin> jwt = {};

@@ -149,7 +149,7 @@ Result<JwtLogin> libsql_login(JsonTree claims, const JwtOptions& options) {
       login.is_limited = !person;
       login.refusal_in_main = person ? "" : person.error().message;
       if (person) login.person = std::move(*person);
-    } else if (person && name != kMainName && check_database_name(name)) {
+    } else if (person && is_catalog_name(name)) {
       // Tenants must not use up each other's limits.
       if (is_nameless) person->name += ':' + name;
       login.databases.emplace(name, std::move(*person));

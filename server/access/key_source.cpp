@@ -48,6 +48,12 @@ Result<std::unique_ptr<KeySource>> KeySource::open(std::string place) {
   return source;
 }
 
+Result<void> KeySource::check(std::string place) {
+  KeySource source(std::move(place));
+  if (auto loaded = source.load(); !loaded || !source.keys()->is_empty()) return loaded;
+  return fail(ErrorCode::malformed_request, source.shown_place_ + " has no usable public key.");
+}
+
 std::shared_ptr<const KeySet> KeySource::keys() const {
   const std::lock_guard lock(mutex_);
   return keys_;

@@ -26,6 +26,8 @@ class KeySource {
 
   // Error: malformed_request, if `place` is a file that cannot be used. Keys at a URL come later.
   static Result<std::unique_ptr<KeySource>> open(std::string place);
+  // Reads the keys once, and blocks. Error: malformed_request, also if no key is usable.
+  static Result<void> check(std::string place);
 
   // Null until there are any. The pointer changes only when the keys do.
   std::shared_ptr<const KeySet> keys() const;

@@ -1,5 +1,5 @@
 // Divides a limited number of long requests, such as uploads, among clients: the last tenth of them
-// is for those who have none yet. Thread-safe.
+// is for those who have none or few. Thread-safe.
 #pragma once
 
 #include <cstddef>
@@ -19,7 +19,7 @@ class SharedSlots {
   Slot take(const std::string& client, std::size_t limit) {
     const std::lock_guard lock(state_->mutex);
     std::size_t& own = state_->taken[client];
-    const std::size_t reserved = own == 0 ? 0 : limit / 10;
+    const std::size_t reserved = own <= limit / 30 ? 0 : limit / 10;
     if (state_->total + reserved >= limit) {
       if (own == 0) state_->taken.erase(client);
       return nullptr;

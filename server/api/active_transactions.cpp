@@ -8,7 +8,7 @@ void ActiveTransactions::note(std::uint64_t id) {
   const Deadline now = std::chrono::steady_clock::now();
   const std::lock_guard lock(mutex_);
   if (now >= next_sweep_) forget_silent(now);
-  silent_at_[id] = now + silence_;
+  silent_at_[id] = now + *silence_;
 }
 
 void ActiveTransactions::end(std::uint64_t id) {
@@ -18,7 +18,7 @@ void ActiveTransactions::end(std::uint64_t id) {
 
 void ActiveTransactions::forget_silent(Deadline now) {
   std::erase_if(silent_at_, [now](const auto& each) { return each.second <= now; });
-  next_sweep_ = now + silence_;
+  next_sweep_ = now + *silence_;
 }
 
 void ActiveTransactions::wait_for_present(Deadline deadline) {

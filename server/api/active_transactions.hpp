@@ -10,12 +10,13 @@
 #include <unordered_map>
 
 #include "core/data/query.hpp"
+#include "core/util/live.hpp"
 
 namespace quorate {
 
 class ActiveTransactions {
  public:
-  explicit ActiveTransactions(std::chrono::milliseconds silence) : silence_(silence) {}
+  explicit ActiveTransactions(Live<std::chrono::milliseconds> silence) : silence_(silence) {}
 
   // Call this before and after each request of the transaction.
   void note(std::uint64_t id);
@@ -27,7 +28,7 @@ class ActiveTransactions {
  private:
   void forget_silent(Deadline now);
 
-  const std::chrono::milliseconds silence_;
+  const Live<std::chrono::milliseconds> silence_;
   std::mutex mutex_;
   // Guarded by mutex_. When each one counts as silent.
   std::unordered_map<std::uint64_t, Deadline> silent_at_;

@@ -1,4 +1,4 @@
-// Limits what requests may ask for. They are the same for every database, and never change.
+// Limits what requests may ask for. They are the same for every database.
 #pragma once
 
 #include "config/history_options.hpp"

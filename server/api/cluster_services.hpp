@@ -9,7 +9,6 @@
 
 #include "server/api/http_metrics.hpp"
 #include "server/api/served_databases.hpp"
-#include "server/backup/writing/backup_keeper.hpp"
 #include "server/cluster/running_cluster.hpp"
 #include "server/health/judged_process.hpp"
 
@@ -17,6 +16,7 @@ namespace quorate {
 
 class CertificateAuthority;
 class NodeGate;
+class SettingsService;
 
 struct ClusterServices {
   JudgedProcess judged() const {
@@ -30,6 +30,7 @@ struct ClusterServices {
   RunningCluster& running;
   ServerProcess& process;
   const ApiLimits& limits;
+  SettingsService& settings;
   HttpMetrics& metrics;
   ServedDatabases& databases;
   // Health is judged by a read of it, and the metrics count its subscribers and webhooks.
@@ -42,8 +43,6 @@ struct ClusterServices {
   const CertificateAuthority* authority = nullptr;
   // Null without TLS between the nodes.
   const NodeGate* node_gate = nullptr;
-  // Null if no backups are kept.
-  std::unique_ptr<BackupKeeper> backup_keeper = {};
   std::chrono::steady_clock::time_point began = std::chrono::steady_clock::now();
 };
 

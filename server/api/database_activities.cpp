@@ -8,9 +8,24 @@
 #include "core/cluster/database_info.hpp"
 
 namespace quorate {
+namespace {
+
+std::string slow_statement_line(const std::string& form, std::chrono::microseconds took) {
+  return fmt::format("slow statement: {} ms: {}", took.count() / 1'000, form);
+}
+
+}  // namespace
 
 DatabaseActivities::DatabaseActivities(std::chrono::milliseconds slow)
-    : slow_(slow), main_(of(kMainDatabase)) {}
+    : slow_(slow), main_(std::make_shared<DatabaseActivity>()) {
+  // It may outlive this object.
+  main_->statements.set_slow(slow);
+  main_->statements.report_slow(
+      [](const StatementTimes::Entry& statement, std::chrono::microseconds took) {
+        spdlog::warn("{}", slow_statement_line(statement.form, took));
+      });
+  activities_[kMainDatabase] = main_;
+}
 
 std::shared_ptr<DatabaseActivity> DatabaseActivities::of(DatabaseId id) {
   const std::lock_guard lock(mutex_);
@@ -19,8 +34,7 @@ std::shared_ptr<DatabaseActivity> DatabaseActivities::of(DatabaseId id) {
   std::shared_ptr<DatabaseActivity> activity(new DatabaseActivity,
                                              [this, id](const DatabaseActivity* unused) {
                                                delete unused;
-                                               // That of `main` may outlive this object.
-                                               if (id != kMainDatabase) forget(id);
+                                               forget(id);
                                              });
   activity->statements.set_slow(slow_);
   activity->statements.report_slow(
@@ -54,8 +68,7 @@ void DatabaseActivities::log_through(Log log) {
 
 void DatabaseActivities::log_slow(DatabaseId id, const std::string& form,
                                   std::chrono::microseconds took) {
-  std::string line = fmt::format("slow statement: {} ms: {}", took.count() / 1'000, form);
-  if (id == kMainDatabase) return spdlog::warn("{}", line);
+  std::string line = slow_statement_line(form, took);
   const std::lock_guard lock(mutex_);
   if (log_) return log_(id, std::move(line));
   spdlog::warn("database {}: {}", database_id_text(id), line);

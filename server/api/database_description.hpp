@@ -11,7 +11,6 @@ namespace quorate {
 // `main` has the defaults. `served` must outlive the coroutine. Error: database_gone().
 inline boost::asio::awaitable<Result<DatabaseInfo>> describe_served(const ServedDatabase& served,
                                                                     WriteOptions options) {
-  if (served.is_main()) co_return DatabaseInfo();
   auto start = [&](Database::Callback<DatabaseInfo> done) {
     served.entry.describe(options, std::move(done));
   };

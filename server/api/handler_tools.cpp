@@ -1,13 +1,12 @@
 #include "server/api/handler_tools.hpp"
 
-#include "server/http/problem.hpp"
-
 #include <algorithm>
 #include <boost/asio/post.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
 #include "server/api/router.hpp"
 #include "server/http/await_result.hpp"
+#include "server/http/problem.hpp"
 
 namespace quorate {
 
@@ -81,7 +80,8 @@ HttpResponse needs_http_1_1(const HttpRequest& request, std::string_view detail)
 
 QueryTimeout::QueryTimeout(const CoreLimits& limits, Deadline deadline)
     : deadline_(deadline),
-      is_hurried_(deadline - std::chrono::steady_clock::now() < limits.statement_time * 9 / 10) {}
+      is_hurried_(*limits.compatibility > Compatibility::v0_1 &&
+                  deadline - std::chrono::steady_clock::now() < *limits.statement_time * 9 / 10) {}
 
 Error QueryTimeout::explain(Error error) const {
   const bool is_late = error.code == ErrorCode::statement_timeout && is_hurried_ &&
@@ -119,8 +119,9 @@ boost::asio::awaitable<Result<WriteReceipt>> write_transaction(Database& databas
   return await_result<WriteReceipt>(deadline, std::move(start));
 }
 
-const std::string& client_name(const HttpRequest& request) {
-  return request.context.user.empty() ? request.client : request.context.user;
+std::string client_name(const HttpRequest& request) {
+  return std::to_string(request.database_id) + " " +
+         (request.context.user.empty() ? request.client : request.context.user);
 }
 
 }  // namespace quorate

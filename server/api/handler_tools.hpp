@@ -77,8 +77,9 @@ boost::asio::awaitable<Result<WriteReceipt>> write_transaction(Database& databas
                                                                Transaction transaction,
                                                                WriteOptions options);
 
-// The user; without one, the address.
-const std::string& client_name(const HttpRequest& request);
+// For SharedSlots: the user or, without one, the address. A backend may serve many tenants, so it
+// is another client in each database.
+std::string client_name(const HttpRequest& request);
 
 // Returns malformed_request if the transaction asks for a weaker mode than the cluster's.
 Result<void> check_mode(const Cluster& cluster, const Transaction& transaction);

@@ -86,7 +86,8 @@ std::optional<HistoryGap> find_gap(const HistoryPage& page, std::string_view tab
     return HistoryGap{
         .detail =
             (table.empty() ? "No table has a history" : "The table " + name + " has no history") +
-            ". An admin can switch it on with PUT /v1/history or `quorate history`."};
+            ". An admin can switch it on with PUT /v1/history or `quorate history`. With a backup, "
+            "`quorate db log` finds earlier changes, also those of a mount."};
   }
   const std::uint64_t oldest = std::max(*since, page.oldest);
   if (after >= oldest) return std::nullopt;

@@ -59,7 +59,7 @@ Result<std::string> upload_key_of(const HttpRequest& request) {
 void give_key(Transaction& transaction, std::string key, const CoreLimits& limits) {
   transaction.key = {.key = std::move(key),
                      .request = digest_of_request(transaction),
-                     .keep_us = std::chrono::microseconds(limits.key_retention).count()};
+                     .keep_us = std::chrono::microseconds(*limits.key_retention).count()};
 }
 
 Result<void> take_idempotency_key(const HttpRequest& request, const CoreLimits& limits,

@@ -31,7 +31,15 @@ struct ServedDatabase {
     std::shared_ptr<DatabaseActivity> activity;
   };
 
-  bool is_main() const { return access.id == kMainDatabase; }
+  // How whole files of it are downloaded and restored.
+  struct Files {
+    std::string download_name;
+    // See EngineOptions::is_plain.
+    bool is_plain = true;
+    // The slots for such work that no other database can take.
+    std::size_t own_slots = 0;
+  };
+
   bool is_deleted() const { return deletion.stop_requested(); }
 
   const Owned owned;
@@ -44,6 +52,7 @@ struct ServedDatabase {
   InteractiveTransactions& transactions;
   // A backup is made in a file whose name starts with this path.
   const std::string file;
+  Files files = {};
   DatabaseActivity& activity;
   // A stop is requested soon after the database has been deleted, through whichever process. A
   // std::stop_callback on it runs on any thread, and must not block.

@@ -17,11 +17,6 @@ constexpr std::chrono::milliseconds kSweepEvery{250};
 constexpr std::chrono::seconds kForgetAfter{2};
 constexpr std::string_view kExportMark = ".export-";
 
-std::string export_stem(const RunningCluster& running, DatabaseId id) {
-  const std::string& file = running.config().nodes.front().database;
-  return id == kMainDatabase ? file : file + std::string(kExportMark) + database_id_text(id);
-}
-
 // A process that ended during an export has left its file. Only that of `main` is reused.
 void remove_exports(const NodeConfig& node) {
   namespace fs = std::filesystem;
@@ -46,8 +41,11 @@ ServedDatabases::ServedDatabases(RunningCluster& running, const ApiLimits& limit
       activities_(activities),
       equip_(std::move(equip)),
       transactions_(limits.core),
-      main_(make({.name = std::string(kMainName)})),
+      main_(make({.name = std::string(kMainName)}, {std::shared_ptr<void>(), &running.database()},
+                 nullptr)),
       uncounted_main_(Handle(), main_.get()) {
+  main_->files = {.download_name = "quorate", .is_plain = false, .own_slots = 1};
+  main_->deletion = std::stop_source(std::nostopstate);
   equip_(*main_);
   remove_exports(running.config().nodes.front());
   // The thread that has run a statement may hold locks that finding the name needs.
@@ -68,25 +66,30 @@ Result<DatabaseDirectory*> ServedDatabases::directory() const {
 }
 
 std::shared_ptr<ServedDatabase> ServedDatabases::make(const DatabaseInfo& info) {
-  const bool is_main = info.id == kMainDatabase;
-  const std::shared_ptr<Database> database = is_main ? nullptr : directory_->database(info);
+  return make(info, directory_->database(info), directory_);
+}
+
+std::shared_ptr<ServedDatabase> ServedDatabases::make(const DatabaseInfo& info,
+                                                      const std::shared_ptr<Database>& database,
+                                                      DatabaseDirectory* directory) {
   const std::shared_ptr<DatabaseActivity> activity = activities_.of(info.id);
   const bool is_postgres = running_.config().engine == "postgres";
   return std::shared_ptr<ServedDatabase>(new ServedDatabase{
       .owned = {.database = database, .activity = activity},
       .name = info.name,
-      .access = {.database = is_main ? running_.database() : *database,
+      .access = {.database = *database,
                  .dialect = is_postgres ? SqlDialect::postgres : SqlDialect::sqlite,
                  .limits = limits_.core,
                  .cluster = running_.cluster(),
                  .id = info.id},
-      .entry = CatalogEntry(running_.cluster(), directory_, info.id),
+      .entry = CatalogEntry(running_.cluster(), directory, info.id),
       .limits = limits_,
       .process = process_,
       .transactions = transactions_,
-      .file = export_stem(running_, info.id),
+      .file = running_.config().nodes.front().database + database_suffix(kExportMark, info.id),
+      .files = {.download_name = info.name},
       .activity = *activity,
-      .deletion = is_main ? std::stop_source(std::nostopstate) : std::stop_source()});
+      .deletion = std::stop_source()});
 }
 
 ServedDatabases::Handle ServedDatabases::serve(const DatabaseInfo& info) {

@@ -71,6 +71,9 @@ class ServedDatabases {
   };
 
   std::shared_ptr<ServedDatabase> make(const DatabaseInfo& info);
+  std::shared_ptr<ServedDatabase> make(const DatabaseInfo& info,
+                                       const std::shared_ptr<Database>& database,
+                                       DatabaseDirectory* directory);
   Handle stand_in();
   void sweep_later();
   void sweep();

@@ -14,6 +14,8 @@
 
 namespace quorate {
 
+class DiffWorkers;
+
 // Where one PendingBase at a time is made.
 struct BaseSlot {
   // See RequestSlot.
@@ -38,6 +40,8 @@ struct ServerProcess {
   std::atomic<bool> draining = false;
   // Set once, after that, when the server stops accepting requests.
   std::atomic<bool> stopping = false;
+  // Set before the first request.
+  DiffWorkers* diffs = nullptr;
 };
 
 }  // namespace quorate

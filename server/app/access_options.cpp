@@ -47,14 +47,11 @@ Result<std::string> read_admin_token(const ServeConfig& config) {
 
 Result<AccessOptions> access_options(const ServeConfig& config) {
   if (auto usable = check_audit_log(config); !usable) return fail(usable);
-  auto jwt = open_jwt_keys(config);
-  if (!jwt) return fail(jwt);
   auto token = read_admin_token(config);
   if (!token) return fail(token);
   AccessOptions options{.is_open_to_all = config.insecure,
                         .is_local = is_loopback(config.http.address),
                         .concurrent_logins = config.http.limits.connections / 2};
-  options.jwt = std::move(*jwt);
   options.admin_token = std::move(*token);
   return options;
 }

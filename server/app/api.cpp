@@ -4,14 +4,18 @@
 
 #include <algorithm>
 #include <boost/asio/ip/address.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/use_awaitable.hpp>
 #include <exception>
 #include <utility>
 #include <variant>
 
 #include "common/json/json_writer.hpp"
 #include "core/cluster/database_info.hpp"
+#include "core/runtime/contention.hpp"
 #include "server/api/router.hpp"
 #include "server/api/web_socket_upgrade.hpp"
+#include "server/app/commit_login.hpp"
 #include "server/app/database_address.hpp"
 #include "server/app/page_origin.hpp"
 #include "server/app/request_log.hpp"
@@ -103,15 +107,19 @@ std::optional<HttpResponse> check_body(const Route& route, const HttpRequest& re
     return problem_response(HttpProblem::unsupported_media_type,
                             "The Content-Type must be application/octet-stream.", request_id);
   }
+  // Some generated clients can send only JSON and files.
+  const bool is_file = names_media_type(kOctets, content_type);
   if (route.body == RouteBody::ndjson) {
+    if (is_file && request.find_query("format") != nullptr) return std::nullopt;
     if (names_media_type(kLines, content_type) || names_media_type("text/csv", content_type))
       return std::nullopt;
     return problem_response(HttpProblem::unsupported_media_type,
-                            "The Content-Type must be application/x-ndjson or text/csv.",
+                            "The Content-Type must be application/x-ndjson or text/csv. A file "
+                            "(application/octet-stream) requires the query parameter format.",
                             request_id);
   }
   if (route.body == RouteBody::sql) {
-    if (names_media_type(kSql, content_type)) return std::nullopt;
+    if (is_file || names_media_type(kSql, content_type)) return std::nullopt;
     return problem_response(HttpProblem::unsupported_media_type,
                             "The Content-Type must be application/sql.", request_id);
   }
@@ -216,6 +224,20 @@ void bind_to_database(HttpResponse& response, const HttpRequest& request) {
     response.ends = served.deletion.get_token();
 }
 
+bool is_database_probe(const HttpRequest& request) {
+  return request.route->needs == Permission::none && !asks_for_web_socket(request);
+}
+
+// Makes the connection work for the request's database. Returns true if it has to wait for its
+// turn. Probes belong to no database.
+bool joins_tenant(const HttpRequest& request) {
+  if (request.tenant == nullptr || !is_of_data(*request.route)) return false;
+  if (is_database_probe(request)) return false;
+  request.tenant->store(request.database_id, std::memory_order_relaxed);
+  process_contention.note(request.database_id);
+  return process_contention.exists();
+}
+
 boost::asio::awaitable<HttpResponse> ready_response(HttpResponse response) {
   co_return response;
 }
@@ -246,11 +268,27 @@ BodyPlan Api::route(HttpRequest& request) const {
   const RouteBody body = match.route == nullptr ? RouteBody::none : match.route->body;
   if (body == RouteBody::file) return {.max_bytes = limits.restore_bytes, .is_upload = true};
   if (body == RouteBody::ndjson) return {.max_bytes = limits.ingest_bytes, .is_upload = true};
+  // A mistaken max-body-bytes must not prevent its own correction.
+  constexpr std::size_t kMaxSettingBodyBytes = 1024UL * 1024;
+  if (body == RouteBody::json && request.path.starts_with("/v1/settings/"))
+    return {.max_bytes = kMaxSettingBodyBytes};
   const bool takes_lines = body == RouteBody::json_or_ndjson;
   return {.max_bytes = limits.body_bytes,
-          .max_ndjson_bytes = takes_lines ? limits.ingest_bytes : 0,
-          .max_file_bytes = body == RouteBody::json_or_file ? limits.restore_bytes : 0,
-          .max_long_bytes = body == RouteBody::sql ? limits.ingest_bytes : 0};
+          .max_ndjson_bytes = takes_lines ? *limits.ingest_bytes : 0,
+          .max_file_bytes = body == RouteBody::json_or_file ? *limits.restore_bytes : 0,
+          .max_long_bytes = body == RouteBody::sql ? *limits.ingest_bytes : 0};
+}
+
+Tenant Api::tenant_of(const HttpRequest& request) const {
+  HttpRequest head;
+  head.route = request.route;
+  head.path_prefix = request.path_prefix;
+  head.headers = request.headers;
+  if (head.route == nullptr || !is_of_data(*head.route) || address(head)) return kNoTenant;
+  if (is_database_probe(request)) return kNoTenant;
+  if (head.database_name.empty()) return request.database->access.id;
+  const ServedDatabases::Handle named = services_.databases.known(head.database_name);
+  return (named->is_deleted() && may_mean_main(head) ? request.database : named)->access.id;
 }
 
 boost::asio::awaitable<HttpResponse> Api::handle(HttpRequest& request) const {
@@ -270,8 +308,7 @@ std::optional<HttpResponse> Api::address(HttpRequest& request) const {
   if (request.database_name.empty()) return std::nullopt;
   Result<DatabaseDirectory*> directory = services_.databases.directory();
   // Such a probe is answered alike for all databases, and needs no leader.
-  const bool is_probe = request.route->needs == Permission::none && !asks_for_web_socket(request);
-  if (may_mean_main(request) && (is_probe || !directory))
+  if (may_mean_main(request) && (is_database_probe(request) || !directory))
     settle_database_name(request, kMainName);
   else if (!directory)
     return refusal(request, std::move(directory.error()));
@@ -328,12 +365,14 @@ boost::asio::awaitable<HttpResponse> Api::respond(HttpRequest& request) const {
     Authenticator& authenticator = services_.process.authenticator;
     const Permission needed = request.route->needs;
     std::optional<Authenticator::Found> identity = authenticator.identify_at_once(request, needed);
+    if (!identity) identity = identify_committer(authenticator, request);
     if (!identity) identity = co_await authenticator.identify(request, needed);
     response = admit(request, std::move(*identity));
   }
   if (!response) response = check_body(*request.route, request);
   if (!response) response = check_page(request, settings_.now().cors);
   if (!response) {
+    if (joins_tenant(request)) co_await boost::asio::post(boost::asio::use_awaitable);
     Result<HttpResponse> result = fail(ErrorCode::internal, "");
     try {
       result = co_await call_handler(request);
@@ -341,7 +380,7 @@ boost::asio::awaitable<HttpResponse> Api::respond(HttpRequest& request) const {
       result = unexpected_error(request, exception);
     }
     response = result ? std::move(*result) : refusal(request, std::move(result.error()));
-    if (!request.database->is_main()) bind_to_database(*response, request);
+    if (request.database->deletion.stop_possible()) bind_to_database(*response, request);
   }
   complete(*response, request);
   co_return std::move(*response);

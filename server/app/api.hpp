@@ -22,6 +22,7 @@ class Api final : public Application {
       : services_(services), settings_(settings), quota_(quota), trace_sampling_(trace_sampling) {}
 
   BodyPlan route(HttpRequest& request) const override;
+  Tenant tenant_of(const HttpRequest& request) const override;
   // Turns errors, including exceptions thrown by a handler, into problem responses.
   boost::asio::awaitable<HttpResponse> handle(HttpRequest& request) const override;
   boost::asio::awaitable<std::optional<HttpResponse>> admit_message(

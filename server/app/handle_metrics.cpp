@@ -23,6 +23,7 @@
 #include "server/health/health.hpp"
 #include "server/history/feeds/feed_services.hpp"
 #include "server/history/webhooks/webhook_control.hpp"
+#include "server/settings/settings_service.hpp"
 #include "server/tls/tls_context.hpp"
 #include "server/volumes/volume_metrics.hpp"
 
@@ -220,10 +221,10 @@ void append_webhooks(std::string& out, const WebhookCounts& counts) {
                static_cast<double>(counts.delay_ms) / 1'000);
 }
 
-void append_backup(std::string& out, const BackupKeeper& keeper) {
+void append_backup(std::string& out, std::uint64_t failures) {
   append_gauge(out, "quorate_backup_failures_total",
                "Attempts to keep the backup up to date that failed.",
-               static_cast<double>(keeper.health().failures));
+               static_cast<double>(failures));
   const auto backup = backup_report().load();
   // Another process keeps it.
   if (!backup) return;
@@ -289,7 +290,9 @@ HandlerResult get_metrics(const ClusterServices& services, const HttpRequest& re
   }
   const JudgedProcess judged = services.judged();
   Health health = co_await judge_health(judged, request.context);
-  const std::optional<std::size_t> lacking = co_await judge_backup_settings(judged, health);
+  const SettingsStatus settings = services.settings.status(health.cluster);
+  const std::optional<std::size_t> lacking =
+      co_await judge_backup_settings(judged, settings, health);
   HttpResponse response{.content_type = "text/plain; version=0.0.4; charset=utf-8"};
   std::string& out = response.body;
   append_process(out, std::chrono::steady_clock::now() - services.began);
@@ -317,10 +320,11 @@ HandlerResult get_metrics(const ClusterServices& services, const HttpRequest& re
   append_certificates(out, services.certificates);
   if (lacking) {
     append_gauge(out, "quorate_backup_unconfigured_nodes",
-                 "Data nodes that lack backup-to in a cluster that has had backups.",
+                 "Data nodes that lack a usable backup-to in a cluster that has had backups.",
                  static_cast<double>(*lacking));
   }
-  if (services.backup_keeper) append_backup(out, *services.backup_keeper);
+  if (const auto failures = services.settings.applied().backup_failures())
+    append_backup(out, *failures);
   co_return response;
 }
 

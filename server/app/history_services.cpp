@@ -33,10 +33,13 @@ HistoryServices::~HistoryServices() = default;
 
 void HistoryServices::equip(ServedDatabase& served) {
   const DatabaseId id = served.access.id;
-  served.feeds = id == kMainDatabase
-                     ? main_
-                     : std::make_shared<FeedServices>(served.owned.database, id, limits_, process_,
-                                                      *pool_, served.deletion.get_token());
+  if (id == kMainDatabase) {
+    served.feeds = main_;
+    served.webhooks = std::make_shared<WebhookControl>(*webhooks_, nullptr, id);
+    return;
+  }
+  served.feeds = std::make_shared<FeedServices>(served.owned.database, id, limits_, process_,
+                                                *pool_, served.deletion.get_token());
   served.webhooks = std::make_shared<WebhookControl>(*webhooks_, directory_, id);
 }
 

@@ -48,6 +48,7 @@ void drain_process(ServerProcess& process, RunningCluster& running,
                    Deadline deadline) {
   process.draining = true;
   running.announce_stop();
+  if (delay.count() != 0) spdlog::info("serving for another {} ms", delay.count());
   std::this_thread::sleep_for(delay);
   transactions.wait_for_present(deadline);
   if (const NodeId& own = running.config().member.id; !own.empty())

@@ -8,6 +8,7 @@
 #include "server/api/router.hpp"
 #include "server/api/transactions/transaction_handlers.hpp"
 #include "server/app/metrics_handler.hpp"
+#include "server/diff/diff_handlers.hpp"
 #include "server/history/feeds/change_handlers.hpp"
 #include "server/history/history_handlers.hpp"
 #include "server/history/shapes/shape_handlers.hpp"
@@ -113,8 +114,9 @@ std::span<const Route> api_routes() {
       // A mount's commits are writes like any other.
       {HttpMethod::post, "/v1/pages", post_pages, RouteBody::bytes, Permission::database_admin,
        RouteAudit::never},
-      {HttpMethod::put, "/v1/owner", put_owner, RouteBody::json, Permission::database_admin},
-      {HttpMethod::del, "/v1/owner", delete_owner, RouteBody::none, Permission::database_admin},
+      {HttpMethod::get, "/v1/owner", get_lease, RouteBody::none, Permission::database_admin},
+      {HttpMethod::put, "/v1/owner", put_lease, RouteBody::json, Permission::database_admin},
+      {HttpMethod::del, "/v1/owner", delete_lease, RouteBody::none, Permission::database_admin},
       {HttpMethod::get, "/v1/mounts", get_mounts, RouteBody::none, Permission::admin},
       {HttpMethod::put, "/v1/mounts/{id}", put_mount, RouteBody::json, Permission::login},
       {HttpMethod::post, "/v1/volume/query", post_volume_query, RouteBody::bytes,
@@ -136,8 +138,14 @@ std::span<const Route> api_routes() {
       {HttpMethod::get, "/v1/tokens", get_tokens, RouteBody::none, Permission::admin},
       {HttpMethod::post, "/v1/tokens", post_token, RouteBody::json, Permission::admin},
       {HttpMethod::del, "/v1/tokens/{id}", delete_token, RouteBody::none, Permission::admin},
+      {HttpMethod::get, "/v1/settings", get_settings, RouteBody::none, Permission::admin},
+      {HttpMethod::get, "/v1/settings/{name}", get_setting, RouteBody::none, Permission::admin},
+      {HttpMethod::put, "/v1/settings/{name}", put_setting, RouteBody::json, Permission::admin},
+      {HttpMethod::del, "/v1/settings/{name}", delete_setting, RouteBody::none, Permission::admin},
       {HttpMethod::get, "/v1/cluster", get_cluster, RouteBody::none, Permission::status},
       {HttpMethod::put, "/v1/cluster/mode", put_cluster_mode, RouteBody::json, Permission::admin},
+      {HttpMethod::post, "/v1/cluster/upgrade", post_cluster_upgrade, RouteBody::optional_json,
+       Permission::admin},
       {HttpMethod::post, "/v1/cluster/leader", post_cluster_leader, RouteBody::json,
        Permission::admin},
       {HttpMethod::post, "/v1/cluster/nodes", post_cluster_nodes, RouteBody::json,
@@ -155,6 +163,8 @@ std::span<const Route> api_routes() {
        Permission::database_admin},
       {HttpMethod::get, "/v1/backup", get_backup, RouteBody::none, Permission::all_tables},
       {HttpMethod::post, "/v1/restore", post_restore, RouteBody::file, Permission::database_admin},
+      {HttpMethod::get, "/v1/log", get_log, RouteBody::none, Permission::database_admin},
+      {HttpMethod::get, "/v1/diff", get_diff, RouteBody::none, Permission::database_admin},
       {HttpMethod::get, "/v1/vacuum", get_vacuum, RouteBody::none, Permission::database_admin},
       {HttpMethod::post, "/v1/vacuum", post_vacuum, RouteBody::optional_json,
        Permission::database_admin},

@@ -2,11 +2,13 @@
 
 #include <sys/mman.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cstddef>
 #include <cstdlib>
 #include <stop_token>
 
+#include "core/util/memory_budget.hpp"
 #include "core/util/waiting.hpp"
 
 // tcmalloc's own interface. Builds with sanitizers have another allocator.
@@ -37,7 +39,8 @@ void watch(const std::stop_token& stop) {
   while (sleep_unless_stopped(stop, kInterval)) {
     std::size_t spare = 0;
     MallocExtension_GetNumericProperty("tcmalloc.pageheap_free_bytes", &spare);
-    if (spare > kKeptBytes) MallocExtension_ReleaseFreeMemory();
+    if (spare > std::min(kKeptBytes, result_memory().limit() / 4))
+      MallocExtension_ReleaseFreeMemory();
   }
 }
 

@@ -47,28 +47,35 @@ void warn_of_gaps(const BackupCatalog& catalog) {
 // `only` is a name, or empty.
 Result<void> print_backed_up_databases(BackupStore& store, const BackupCatalog& catalog,
                                        const std::string& only) {
+  const bool has_key = check_key(store, catalog).has_value();
+  BackupReader reader(store, catalog);
+  auto found = has_key ? list_backed_up_databases(reader, std::numeric_limits<Index>::max())
+                       : BackedUpDatabases();
+  // The catalog may hold only users and settings.
+  if (has_key && found && found->empty() && catalog.losses.empty()) return {};
   for (const BackupManifest& manifest : catalog.manifests) {
-    std::cout << "  snapshots of the other databases, of " << time_text(manifest.time_ms)
-              << ", index " << manifest.index << "; every moment up to index "
-              << catalog.reach_from(manifest.log_after) << "\n";
+    std::cout << (manifest.is_partial ? "  snapshots of only some databases, of "
+                                      : "  snapshots of the other databases, of ")
+              << time_text(manifest.time_ms) << ", index " << manifest.index
+              << "; every moment up to index " << catalog.reach_from(manifest.log_after) << "\n";
   }
-  if (!check_key(store, catalog)) {
-    std::cout << "  it has more databases than main, whose names need the key\n";
+  if (!has_key) {
+    std::cout << "  the names of its databases need the key\n";
     return {};
   }
-  BackupReader reader(store, catalog);
-  const auto found = list_backed_up_databases(reader, std::numeric_limits<Index>::max());
   if (!found) return fail(found);
-  std::vector<BackedUpDatabase> databases;
-  for (const auto& [id, database] : *found) {
-    if (only.empty() || only == database.name) databases.push_back(database);
-  }
-  std::ranges::sort(databases, {}, [](const BackedUpDatabase& each) {
-    return std::tie(each.name, each.created_ms);
+  (*found)[kMainDatabase].name = kMainName;
+  std::vector<std::pair<DatabaseId, BackedUpDatabase>> databases(found->begin(), found->end());
+  std::ranges::sort(databases, {}, [](const auto& each) {
+    const BackedUpDatabase& database = each.second;
+    return std::tuple(database.created_ms != 0, database.name, database.created_ms);
   });
-  if (only.empty() || only == kMainName) std::cout << "  database main\n";
-  for (const BackedUpDatabase& database : databases) {
-    std::cout << "  database " << database.name << ", created " << time_text(database.created_ms);
+  for (const auto& [id, database] : databases) {
+    if (!only.empty() && only != database.name) continue;
+    std::cout << "  database " << database.name;
+    if (database.created_ms != 0) std::cout << ", created " << time_text(database.created_ms);
+    if (std::ranges::count(catalog.losses, id, &BackupLoss::first) != 0)
+      std::cout << "; its latest point needs a new snapshot";
     if (database.last_index) std::cout << "; deleted after index " << *database.last_index;
     std::cout << "\n";
   }
@@ -93,6 +100,7 @@ int list_backups(const BackupFlags& flags) {
     std::cout << "cluster " << catalog.cluster_id
               << (key.empty() ? "" : ", encrypted with the key ") << key << "\n";
     for (const BackupSnapshot& snapshot : catalog.snapshots) {
+      if (snapshot.parts == 0) continue;
       const auto logs = catalog.logs_after(snapshot);
       std::cout << "  snapshot of " << time_text(snapshot.time_ms) << ", index " << snapshot.index;
       if (!snapshot.has_all_parts)
@@ -148,17 +156,21 @@ int verify(const BackupFlags& flags) {
   const Result<OpenBackup> source = open_backup(flags);
   if (!source) return fail_with(source.error().message);
   const auto restored = show_progress("reading", [&](const OnRead& on_read) {
-    return verify_backup(*source->store, source->catalog, source->moment, flags.database,
-                         flags.directory, on_read);
+    BackupReader reader(*source->store, source->catalog, on_read);
+    Result<RestoredNode> verified =
+        verify_backup(reader, source->moment, flags.database, flags.directory);
+    if (flags.is_for_server) print_restore_losses(reader.losses());
+    return verified;
   });
   if (!restored) return fail_with(restored.error().message);
   std::cout << "index " << restored->index << " was restored";
-  if (!flags.database.empty() && flags.database != kMainName) {
+  if (!flags.database.empty() && !restored->is_confirmed) {
     std::cout << " for the database " << flags.database << ", whose pages match their checksums\n";
   } else {
-    std::cout << (restored->digest ? ", and is equal to what the cluster had\n"
-                                   : "; the cluster's digest at that index is not known, only "
-                                     "every few seconds\n");
+    std::cout << (restored->is_confirmed
+                      ? ", and is equal to what the cluster had\n"
+                      : "; the cluster's digest at that index is not known, only "
+                        "every few seconds\n");
     if (restored->further_databases != 0) {
       std::cout << "besides main, the pages of " << databases_text(restored->further_databases)
                 << " match their checksums\n";
@@ -187,7 +199,7 @@ int restore(const BackupFlags& flags) {
                         on_read);
   });
   if (!restored) return fail_with(restored.error().message);
-  if (!flags.database.empty() && flags.database != kMainName) {
+  if (restored->cluster_id.empty()) {
     std::cout << flags.file << " has the database " << flags.database << " as of index "
               << restored->index << ". Read it with sqlite3, or add it to a cluster: quorate db "
               << "create NAME --file " << flags.file << "\n";

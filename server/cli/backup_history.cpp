@@ -5,79 +5,16 @@
 #include <iterator>
 
 #include "clients/cli/terminal/text_table.hpp"
-#include "core/data/changes.hpp"
-#include "core/util/ascii.hpp"
 #include "core/wire/batch_codec.hpp"
 #include "engines/sqlite/pages/page_changes.hpp"
 #include "server/backup/format/database_list.hpp"
+#include "server/diff/batch_summaries.hpp"
 
 namespace quorate {
 namespace {
 
-using Rows = BatchSummary::Rows;
-
-std::string without_end(std::string_view sql) {
-  return std::string(sql.substr(0, sql.find_last_not_of(" \t\r\n;") + 1));
-}
-
-void count(Rows& rows, ChangeKind kind) {
-  if (kind == ChangeKind::insert) ++rows.inserted;
-  if (kind == ChangeKind::update || kind == ChangeKind::replace) ++rows.changed;
-  if (kind == ChangeKind::remove) ++rows.deleted;
-}
-
-std::string text_of(const std::string& table, const Rows& rows) {
-  std::string text;
-  const auto add = [&](std::uint64_t number, const char* what) {
-    if (number != 0)
-      text += (text.empty() ? table + ": " : ", ") + std::to_string(number) + " " + what;
-  };
-  add(rows.inserted, "inserted");
-  add(rows.changed, "changed");
-  add(rows.deleted, "deleted");
-  return text;
-}
-
-// For the entries of release 0.2, which have the rows themselves.
-BatchSummary summary_of_rows(const std::string& changes) {
-  BatchSummary summary;
-  std::string table;
-  for (ChangesReader reader(changes); reader.next();) {
-    const Change& change = reader.change();
-    if (change.kind == ChangeKind::table) table = change.text;
-    if (change.kind == ChangeKind::definition)
-      summary.definitions += (summary.definitions.empty() ? "" : "; ") + without_end(change.text);
-    count(summary.tables[table], change.kind);
-  }
-  return summary;
-}
-
-// Whether the name occurs in the SQL, other than as part of a longer one.
-bool mentions_table(const std::string& sql, const std::string& name) {
-  const std::string text = " " + to_lower(sql) + " ";
-  const std::string word = to_lower(name);
-  const auto is_apart = [](unsigned char c) {
-    return c < 0x80 && c != '_' && std::isalnum(c) == 0;
-  };
-  for (auto at = text.find(word, 1); at != std::string::npos; at = text.find(word, at + 1)) {
-    if (is_apart(text[at - 1]) && is_apart(text[at + word.size()])) return true;
-  }
-  return false;
-}
-
-// Returns what the batch did, or an empty string if that was nothing to this table.
-std::string describe(const BatchSummary& summary, const std::string& only) {
-  std::string text =
-      only.empty() || mentions_table(summary.definitions, only) ? summary.definitions : "";
-  for (const auto& [name, rows] : summary.tables) {
-    const std::string line = only.empty() || only == name ? text_of(name, rows) : "";
-    if (!line.empty()) text += (text.empty() ? "" : "; ") + line;
-  }
-  return text;
-}
-
 void take_summary(const BatchSummary& summary, const std::string& table, LoggedEntry& entry) {
-  entry.text = describe(summary, table);
+  entry.text = describe_summary(summary, table);
   entry.has_definitions = !summary.definitions.empty();
   for (const auto& [name, rows] : summary.tables) {
     if (rows.inserted + rows.changed + rows.deleted != 0) entry.tables.push_back(name);
@@ -87,7 +24,8 @@ void take_summary(const BatchSummary& summary, const std::string& table, LoggedE
 
 // `changes` has those of the transaction's entries before this one. The text is empty if the entry
 // completes nothing that is to be shown.
-Result<LoggedEntry> done_by(const Entry& entry, std::string& changes, const std::string& table) {
+Result<LoggedEntry> done_by(const Entry& entry, const BackedUpDatabase& database,
+                            std::string& changes, const std::string& table) {
   if (entry.kind == EntryKind::restore) {
     const auto record = decode_restore(*entry.payload);
     if (!record) return fail(record);
@@ -110,7 +48,11 @@ Result<LoggedEntry> done_by(const Entry& entry, std::string& changes, const std:
   } else if (batch->is_last && !batch->changes.empty()) {
     const Result<BatchSummary> summary = summary_in(batch->changes);
     if (!summary) return fail(summary);
-    take_summary(*summary, table, done);
+    if (!database.is_volume) take_summary(*summary, table, done);
+    if (database.is_volume || is_commit_of_mount(*batch)) {
+      done.text = std::string("a commit of ") + (database.is_volume ? "the volume" : "a mount") +
+                  "; `quorate db log " + database.name + "` shows what it changed";
+    }
   }
   return done;
 }
@@ -137,9 +79,7 @@ Result<void> read_entries(BackupStore& store, const BackupCatalog& catalog,
   std::ranges::copy_if(catalog.logs, std::back_inserter(logs), is_wanted);
   if (logs.empty()) return {};
   BackupReader reader(store, catalog);
-  Result<BackedUpDatabases> databases =
-      database == kMainName ? BackedUpDatabases()
-                            : list_backed_up_databases(reader, logs.front().first - 1);
+  Result<BackedUpDatabases> databases = list_backed_up_databases(reader, logs.front().first - 1);
   if (!databases) return fail(databases);
   (*databases)[kMainDatabase].name = kMainName;
   // Of a transaction in several entries, in the format that only `main` can have.
@@ -149,9 +89,9 @@ Result<void> read_entries(BackupStore& store, const BackupCatalog& catalog,
     if (own == databases->end() || (!database.empty() && own->second.name != database)) return true;
     Result<LoggedEntry> done = entry.kind == EntryKind::catalog
                                    ? change_of_catalog(entry, own->second)
-                                   : done_by(entry, changes, table);
+                                   : done_by(entry, own->second, changes, table);
     if (!done) return fail(done);
-    done->database = own->second.name;
+    if (database.empty() && databases->size() > 1) done->database = own->second.name;
     return take(*done);
   });
 }
@@ -183,14 +123,14 @@ Result<std::size_t> print_history(BackupStore& store, const BackupCatalog& catal
                                   const std::string& database, const std::string& table,
                                   std::ostream& out) {
   std::size_t lines = 0;
-  const bool shows_names = database.empty() && catalog.has_databases();
   const auto is_wanted = [since_ms](const BackupLog& log) { return log.time_ms >= since_ms; };
   const Result<void> read =
       read_entries(store, catalog, database, table, is_wanted, [&](const LoggedEntry& done) {
         if (done.time_ms > until_ms) return false;
         if (done.time_ms < since_ms || done.text.empty()) return true;
         out << time_text(done.time_ms) << "  index " << done.index << "  "
-            << (shows_names ? done.database + "  " : "") << on_one_line(done.text) << "\n";
+            << (done.database.empty() ? "" : done.database + "  ") << on_one_line(done.text)
+            << "\n";
         ++lines;
         return true;
       });

@@ -23,6 +23,7 @@ struct LoggedEntry {
   bool has_definitions = false;
   // How many rows it has deleted from each table.
   std::map<std::string, std::uint64_t> deleted = {};
+  // Empty unless the entries of several databases are listed.
   std::string database = {};
 };
 

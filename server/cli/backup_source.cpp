@@ -111,8 +111,7 @@ Result<RestoredNode> show_progress(const char* what,
   Result<RestoredNode> restored = work(
       [&progress](std::uint64_t done, std::uint64_t total) { progress.show(done * 100 / total); });
   progress.clear();
-  if (restored && !restored->damage.empty())
-    std::cerr << "quorate: " << restored->damage << " An older snapshot was used instead.\n";
+  if (restored && !restored->damage.empty()) std::cerr << "quorate: " << restored->damage << "\n";
   if (restored && restored->is_after_end) {
     std::cerr << "quorate: The backup has nothing after index " << restored->index
               << ". Recent writes reach the backup with a delay, so retry in a few seconds if you "

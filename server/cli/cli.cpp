@@ -17,6 +17,7 @@
 #include "clients/cli/commands/history_command.hpp"
 #include "clients/cli/commands/migrate_command.hpp"
 #include "clients/cli/commands/node_commands.hpp"
+#include "clients/cli/commands/setting_commands.hpp"
 #include "clients/cli/commands/sql_command.hpp"
 #include "clients/cli/commands/vacuum_command.hpp"
 #include "clients/cli/status/cluster_table.hpp"
@@ -27,6 +28,7 @@
 #include "config/loader.hpp"
 #include "config/otel_variables.hpp"
 #include "config/setting.hpp"
+#include "config/setting_scopes.hpp"
 #include "core/util/version.hpp"
 #include "engines/registry.hpp"
 #include "server/cli/backup_commands.hpp"
@@ -50,6 +52,8 @@ constexpr std::string_view kServeFooter =
     "Options win over the environment, the environment over the file. On SIGHUP, a running\n"
     "server reloads log-level, log-slow-ms, log-requests, cors-origins,\n"
     "database-domain and trusted-proxies.\n"
+    "Settings marked [cluster] are best set once, with `quorate config set`. An option,\n"
+    "variable or file overrides that on its node.\n"
     "`quorate config check` finds mistakes without starting.\n"
     "\n"
     "Examples:\n"
@@ -120,8 +124,9 @@ void add_settings(CLI::App& command, const std::vector<Setting>& settings, Serve
       ->type_name("FILE")
       ->group("Server and nodes");
   for (const Setting& setting : settings) {
-    CLI::Option& option =
-        *command.add_option("--" + setting.name, flags.values[setting.name], setting.documentation);
+    CLI::Option& option = *command.add_option(
+        "--" + setting.name, flags.values[setting.name],
+        setting.documentation + (is_of_cluster(setting.name) ? " [cluster]" : ""));
     option.type_name(setting.value_name)->group(setting.group)->allow_extra_args(false);
     if (!setting.default_text.empty()) option.default_str(setting.default_text);
     if (setting.is_switch) option.expected(0, 1);
@@ -144,8 +149,10 @@ constexpr std::string_view kConfigFooter =
     "Example:\n"
     "  quorate config check --config /etc/quorate/quorate.toml\n";
 
-CLI::App& add_config_check(CLI::App& app, ServeFlags& flags) {
-  CLI::App& config = *app.add_subcommand("config", "Find mistakes in the configuration");
+CLI::App& add_config_check(CLI::App& app, ServeFlags& flags, std::function<int()>& chosen) {
+  CLI::App& config =
+      *app.add_subcommand("config", "Show and change the cluster's settings, or check a node's");
+  add_setting_commands(config, chosen);
   config.require_subcommand(1);
   CLI::App& check = *config.add_subcommand(
       "check", "Show which settings are given, and where, and find mistakes without starting");
@@ -321,8 +328,8 @@ int recover_command(RecoverFlags flags) {
 int run_command_line(int argc, char** argv) {
   if (argc == 2 && std::string_view(argv[1]) == mount::kHelperCommand) return mount::run_helper();
   CLI::App app(
-      "Quorate writes one SQL transaction to several database nodes, all or nothing, and keeps "
-      "serving when nodes die.",
+      "Quorate is replicated SQLite, together with an application's other files. It keeps "
+      "serving when a machine fails.",
       "quorate");
   app.set_version_flag("--version", std::string("quorate ") + kVersion + " (SQLite " +
                                         linked_sqlite_version() + ")");
@@ -332,15 +339,15 @@ int run_command_line(int argc, char** argv) {
   ServeFlags witness_flags;
   const CLI::App& serve = add_serve(app, serve_flags);
   const CLI::App& witness = add_witness(app, witness_flags);
+  std::function<int()> client_command;
   ServeFlags config_flags;
-  const CLI::App& config_check = add_config_check(app, config_flags);
+  const CLI::App& config_check = add_config_check(app, config_flags, client_command);
   ServeFlags health_flags;
   const CLI::App& health = add_health(app, health_flags);
   RecoverFlags recover_flags;
   const CLI::App& recover = add_recover(app, recover_flags);
   CertsFlags certs_flags;
   const CLI::App& certs = add_certs(app, certs_flags);
-  std::function<int()> client_command;
   add_cluster_commands(app, client_command, own_environment());
   add_node_commands(app, client_command);
   add_account_commands(app, client_command);

@@ -4,6 +4,8 @@
 #include <memory>
 
 #include "clients/cli/commands/join_tokens.hpp"
+#include "clients/cli/commands/upgrade_command.hpp"
+#include "server/cli/backup_source.hpp"
 #include "server/cli/node_setup.hpp"
 
 namespace quorate {
@@ -15,6 +17,7 @@ constexpr const char* kSetupFooter =
 
 struct ClusterFlags {
   SetupFlags setup;
+  BackupPlace backup;
   std::string urls;
   std::string token;
 };
@@ -52,6 +55,26 @@ void add_setup_options(CLI::App& command, SetupFlags& flags, const std::string& 
   command.footer(kSetupFooter);
 }
 
+void add_restore_options(CLI::App& command, BackupPlace& backup) {
+  const auto add = [&command](const char* name, std::string& value, const char* type,
+                              const char* purpose) {
+    // Perhaps from a variable that is not set.
+    const auto check = [](const std::string& text) { return text.empty() ? "It is empty." : ""; };
+    return command.add_option(name, value, purpose)->type_name(type)->check(check);
+  };
+  auto* const from = add("--from", backup.from, "DIR|URL",
+                         "Begin with the databases, users and settings of this continuous backup.");
+  add("--at", backup.to, "TIME|INDEX",
+      "The last point in time to include: an index, or a time in UTC such as 2026-05-01T12:30:00Z. "
+      "By default, everything.")
+      ->needs(from);
+  add("--backup-key-file", backup.key_file, "FILE",
+      "The file with the key, if the backup is encrypted. By default, QUORATE_BACKUP_KEY_FILE.")
+      ->needs(from);
+  add("--cluster-id", backup.cluster_id, "ID", "The cluster, if there are backups of several.")
+      ->needs(from);
+}
+
 }  // namespace
 
 void add_cluster_commands(CLI::App& app, std::function<int()>& chosen,
@@ -65,7 +88,10 @@ void add_cluster_commands(CLI::App& app, std::function<int()>& chosen,
   CLI::App& init = *cluster.add_subcommand(
       "init", "Start the first node, with a new CA and an admin, and print how to add the next");
   add_setup_options(init, flags->setup, "its only address", "n1");
-  init.callback([&chosen, flags] { chosen = [flags] { return run_cluster_init(flags->setup); }; });
+  add_restore_options(init, flags->backup);
+  init.callback([&chosen, flags] {
+    chosen = [flags] { return run_cluster_init(flags->setup, flags->backup); };
+  });
 
   CLI::App& join = *cluster.add_subcommand(
       "join", "Get a certificate with a join token, write the configuration, and start the node");
@@ -84,6 +110,7 @@ void add_cluster_commands(CLI::App& app, std::function<int()>& chosen,
   });
 
   add_join_token_command(cluster, chosen);
+  add_upgrade_command(cluster, chosen);
 }
 
 }  // namespace quorate

@@ -1,4 +1,5 @@
 // `quorate cluster init`
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <csignal>
@@ -7,9 +8,14 @@
 #include <sstream>
 
 #include "clients/cli/commands/join_tokens.hpp"
+#include "clients/cli/terminal/text_table.hpp"
+#include "core/storage/durable_directories.hpp"
+#include "server/cli/backup_source.hpp"
 #include "server/cli/cluster_commands.hpp"
 #include "server/cli/node_setup.hpp"
 #include "server/cli/own_address.hpp"
+#include "server/settings/node_settings.hpp"
+#include "server/settings/secret_files.hpp"
 #include "server/tls/certificate_renewer.hpp"
 
 namespace quorate {
@@ -27,8 +33,61 @@ Result<void> create_first_keys(const NodeSetup& setup, const NodeId& node) {
   return setup.write_keys(authority, pair.private_key, *certificate);
 }
 
+struct RestoredStart {
+  // What to tell the user.
+  std::string text;
+  // Paused backups and their key, which the former nodes may have had as their own settings.
+  SettingsChange settings;
+};
+
+// Creates the node's files.
+Result<RestoredStart> restore_first_node(const NodeSetup& setup, const NodeId& id,
+                                         BackupPlace place) {
+  const auto& environment = setup.flags().environment;
+  if (const auto key = environment.find("QUORATE_BACKUP_KEY_FILE");
+      key != environment.end() && place.key_file.empty())
+    place.key_file = key->second;
+  Result<OpenBackup> backup = open_backup(place);
+  if (!backup) return fail(backup);
+  backup->moment.option = "--at";
+  const auto directory = std::filesystem::path(setup.settings(id).at("data-dir").front()) / id;
+  NodeConfig node = restored_node_in(directory);
+  node.id = id;
+  if (auto vacant = check_vacant(node); !vacant) return fail(vacant);
+  if (const std::error_code error = create_durable_directories(directory))
+    return fail(ErrorCode::io_error,
+                "Cannot create " + directory.string() + ": " + error.message() + ".");
+  const Result<RestoredNode> restored = show_progress("restoring", [&](const OnRead& on_read) {
+    return restore_node(*backup->store, backup->catalog, backup->moment, "", node, on_read);
+  });
+  if (!restored) return fail(restored);
+  const std::string target =
+      place.from.contains("://") ? place.from : std::filesystem::absolute(place.from).string();
+  RestoredStart start;
+  start.settings = {{"backup-to", target}, {std::string(kBackupOwner), backup->catalog.cluster_id}};
+  // The restored settings only name the key.
+  if (!place.key_file.empty()) {
+    const Result<std::string> name = SecretFiles(node).add_file(place.key_file);
+    if (!name) {
+      setup.remove_node(id);
+      return fail(name);
+    }
+    start.settings["backup-key-file"] = *name;
+  }
+  const std::size_t count = restored->further_databases + 1;
+  start.text =
+      "It has " + std::to_string(count) + (count == 1 ? " database" : " databases") +
+      ", the users and the settings as of index " + std::to_string(restored->index) +
+      ". Clients keep their logins, and need the new CA.\n"
+      "Logins and permissions that were revoked after that point work again. Revoke them again.\n"
+      "Its backups are paused. Check the data, and then run `quorate config set backup-to " +
+      on_one_line(target) + "`.\n\n";
+  return start;
+}
+
 // Prints it at once, so that no line of the log comes between.
-void print_next_steps(const NodeSetup& setup, const NodeId& node, const std::string& admin_token) {
+void print_next_steps(const NodeSetup& setup, const NodeId& node, const std::string& admin_token,
+                      const std::string& about_restore) {
   ApiClient server;
   server.options = {.url = setup.local_url(),
                     .authorization = "Bearer " + admin_token,
@@ -40,6 +99,7 @@ void print_next_steps(const NodeSetup& setup, const NodeId& node, const std::str
   std::ostringstream out;
   out << "\nThis machine is node " << node << " of a new cluster. Its settings are in "
       << setup.config_file().string() << ".\n\n"
+      << about_restore
       << "To manage the cluster, set these variables. The admin's token is not shown again.\n\n"
       << "  export QUORATE_URL='" << url << "' QUORATE_CA='" << setup.ca_file().string()
       << "' QUORATE_TOKEN=" << admin_token << "\n\n"
@@ -55,17 +115,28 @@ void print_next_steps(const NodeSetup& setup, const NodeId& node, const std::str
 
 }  // namespace
 
-int run_cluster_init(SetupFlags flags) {
+int run_cluster_init(SetupFlags flags, const BackupPlace& backup) {
+  const bool is_restored = !backup.from.empty();
+  std::string command = "quorate cluster init";
+  if (is_restored) command += " --from " + backup.from;
+  if (!backup.to.empty()) command += " --at " + backup.to;
+  if (!backup.cluster_id.empty()) command += " --cluster-id " + backup.cluster_id;
   const NodeId node = flags.node.empty() ? "n1" : flags.node;
-  Result<NodeSetup> setup = NodeSetup::plan(std::move(flags), "`quorate cluster init`");
+  Result<NodeSetup> setup = NodeSetup::plan(std::move(flags), "`" + on_one_line(command) + "`");
   if (!setup) return report_setup_failure(setup.error());
   if (setup->is_done()) return setup->start();
   if (auto prepared = setup->prepare(only_own_address); !prepared)
     return report_setup_failure(prepared.error());
+  // A restore narrows the mask, but all users may read the CA's certificate.
+  const mode_t mask = ::umask(0077);
+  const Result<RestoredStart> restored =
+      is_restored ? restore_first_node(*setup, node, backup) : RestoredStart();
+  ::umask(mask);
+  if (!restored) return report_setup_failure(restored.error());
 
   // Only this run bootstraps. A node that loses its files later must not start a second cluster.
-  const NodeSettings settings = setup->settings(node);
-  NodeSettings first_run = settings;
+  const SetupSettings settings = setup->settings(node);
+  SetupSettings first_run = settings;
   first_run["cluster"] = {node + "=" + settings.at("peer-advertise").front()};
   const bool is_service = setup->flags().is_service;
   if (is_service) first_run["log-level"] = {"error"};
@@ -73,11 +144,12 @@ int run_cluster_init(SetupFlags flags) {
   int status = EXIT_FAILURE;
   if (done) {
     done = fail(ErrorCode::shutting_down, "The cluster was not created.");
-    status = setup->serve(first_run, [&](const std::string& admin_token) {
+    const auto take_admin = [&](const std::string& admin_token) {
       done = setup->write_settings(settings);
-      if (done) print_next_steps(*setup, node, admin_token);
+      if (done) print_next_steps(*setup, node, admin_token, restored->text);
       if (!done || is_service) ::kill(::getpid(), SIGTERM);
-    });
+    };
+    status = setup->serve(first_run, take_admin, is_restored ? &restored->settings : nullptr);
   }
   if (done) return is_service ? setup->start() : status;
   setup->remove_node(node);

@@ -132,7 +132,7 @@ Result<NodeId> enrol(NodeSetup& setup, const std::string& urls, const JoinToken&
   const auto authority =
       CertificateAuthority::parse(contact->authority.text, joined->value("ca_key", ""));
   if (!authority) return fail(authority);
-  NodeSettings settings = setup.settings(node);
+  SetupSettings settings = setup.settings(node);
   settings["join"] = joined->value("peers", std::vector<std::string>());
   Result<void> written =
       setup.write_keys(*authority, pair.private_key, joined->value("certificate", ""));

@@ -9,6 +9,7 @@
 #include <set>
 
 #include "common/json/json_writer.hpp"
+#include "config/setting_values.hpp"
 #include "core/storage/file.hpp"
 #include "server/app/access_options.hpp"
 #include "server/backup/stores/backup_store.hpp"
@@ -20,20 +21,6 @@
 
 namespace quorate {
 namespace {
-
-// A URI may hold a password, before its host or among its parameters.
-std::string without_password(std::string value) {
-  constexpr std::size_t kNone = std::string::npos;
-  const std::size_t scheme = value.find("://");
-  if (scheme == kNone) return value;
-  const std::size_t colon = value.find(':', scheme + 3);
-  const std::size_t at = value.rfind('@');
-  const std::size_t query = value.find('?');
-  if (at != kNone && query < at) return value.substr(0, std::min(colon, query) + 1) + "...";
-  if (query != kNone) value.replace(query + 1, kNone, "...");
-  if (at != kNone && colon < at) value.replace(colon + 1, at - colon - 1, "...");
-  return value;
-}
 
 // TOML's strings are written like those of JSON.
 std::string to_toml(const std::vector<std::string>& values, bool is_list) {

@@ -153,7 +153,7 @@ Result<void> NodeSetup::check_unused() const {
         restart_command() + "`." + afresh +
         (is_inside ? "." : ", and also " + ca_file().string() + " and that node's settings."));
   }
-  NodeSettings own = settings("n1");
+  SetupSettings own = settings("n1");
   own.insert({{"join", {}}, {"cluster", {}}, {"db", {}}});
   for (const auto& [name, values] : own) {
     if (name != "data-dir" && name != "listen" && given_.contains(name))
@@ -212,7 +212,7 @@ Result<void> NodeSetup::choose_addresses(const std::function<Result<std::string>
 Result<void> NodeSetup::prepare(const std::function<Result<std::string>()>& find_address) {
   if (auto unused = check_unused(); !unused) return unused;
   if (auto chosen = choose_addresses(find_address); !chosen) return chosen;
-  NodeSettings planned = settings(flags_.node.empty() ? "n1" : flags_.node);
+  SetupSettings planned = settings(flags_.node.empty() ? "n1" : flags_.node);
   planned["join"] = planned["peer-advertise"];
   if (const auto loaded = load_config(sources(planned)); !loaded)
     return setup_mistake(loaded.error().front());
@@ -225,7 +225,7 @@ Result<void> NodeSetup::prepare(const std::function<Result<std::string>()>& find
   return {};
 }
 
-NodeSettings NodeSetup::settings(const NodeId& node) const {
+SetupSettings NodeSetup::settings(const NodeId& node) const {
   const std::string certificate = directory_ / "node.crt";
   const std::string key = directory_ / "node.key";
   return {
@@ -260,7 +260,7 @@ Result<void> NodeSetup::write_keys(const CertificateAuthority& authority,
   return {};
 }
 
-Result<void> NodeSetup::write_settings(const NodeSettings& settings) const {
+Result<void> NodeSetup::write_settings(const SetupSettings& settings) const {
   std::string text = heading_;
   for (const auto& [name, values] : settings) {
     if (!given_.contains(name)) text += toml_line(name, values);
@@ -282,7 +282,7 @@ void NodeSetup::remove_node(const NodeId& node) const {
   for (const std::filesystem::path& file : files) remove_all(file, absent);
 }
 
-ConfigSources NodeSetup::sources(const NodeSettings& further) const {
+ConfigSources NodeSetup::sources(const SetupSettings& further) const {
   ConfigSources all{.witness = flags_.is_witness,
                     .flags = further,
                     .environment = flags_.environment,
@@ -291,10 +291,11 @@ ConfigSources NodeSetup::sources(const NodeSettings& further) const {
   return all;
 }
 
-int NodeSetup::serve(const NodeSettings& further, const TakeFirstAdmin& take_first_admin) const {
+int NodeSetup::serve(const SetupSettings& further, const TakeFirstAdmin& take_first_admin,
+                     const SettingsChange* restored) const {
   const auto read = [&] { return load_config(sources(further)); };
   auto loaded = read();
-  if (loaded) return run_serve(std::move(*loaded), read, take_first_admin);
+  if (loaded) return run_serve(std::move(*loaded), read, take_first_admin, restored);
   for (const std::string& error : loaded.error()) std::cerr << "quorate: " << error << "\n";
   return kConfigurationMistake;
 }

@@ -32,7 +32,7 @@ struct SetupFlags {
 };
 
 // Values by the names of settings.
-using NodeSettings = std::map<std::string, std::vector<std::string>>;
+using SetupSettings = std::map<std::string, std::vector<std::string>>;
 
 class NodeSetup {
  public:
@@ -48,20 +48,21 @@ class NodeSetup {
 
   // These require prepare().
   const std::vector<std::string>& hosts() const { return hosts_; }
-  NodeSettings settings(const NodeId& node) const;
+  SetupSettings settings(const NodeId& node) const;
   // Where this machine reaches the node's HTTP API.
   std::string local_url() const;
 
   Result<void> write_keys(const CertificateAuthority& authority, const std::string& private_key,
                           const std::string& certificate) const;
   // Appends them to what the configuration file has.
-  Result<void> write_settings(const NodeSettings& settings) const;
+  Result<void> write_settings(const SetupSettings& settings) const;
   // Removes the keys and the files of a node that never had a client.
   void remove_node(const NodeId& node) const;
 
   // Runs the server in this process, with the configuration file and these further settings.
   // Returns the exit code.
-  int serve(const NodeSettings& further, const TakeFirstAdmin& take_first_admin) const;
+  int serve(const SetupSettings& further, const TakeFirstAdmin& take_first_admin,
+            const SettingsChange* restored = nullptr) const;
   // Starts the service, or else serves.
   int start(const TakeFirstAdmin& take_first_admin = {}) const;
 
@@ -76,7 +77,7 @@ class NodeSetup {
   std::vector<std::filesystem::path> key_files() const;
   Result<void> check_unused() const;
   Result<void> choose_addresses(const std::function<Result<std::string>()>& find_address);
-  ConfigSources sources(const NodeSettings& further) const;
+  ConfigSources sources(const SetupSettings& further) const;
 
   SetupFlags flags_;
   std::optional<NodeService> service_;

@@ -6,12 +6,12 @@
 #include <cstdlib>
 #include <iostream>
 
-#include "core/cluster/database_info.hpp"
 #include "server/cli/cli.hpp"
 #include "server/cluster/cluster_files.hpp"
 #include "server/cluster/copy_report.hpp"
 #include "server/cluster/recovery.hpp"
 #include "server/legacy/former_database.hpp"
+#include "server/legacy/release_note.hpp"
 
 namespace quorate {
 namespace {
@@ -53,8 +53,7 @@ void tell_what_is_next(const Recovered& recovered, std::ostream& out) {
 }
 
 void tell_losses(const RecoveryLosses& losses, std::ostream& out) {
-  for (const auto& [name, count] : losses.dropped_entries) {
-    const std::string which = name == kMainName ? "this copy" : "its database " + name;
+  for (const auto& [which, count] : losses.dropped_entries) {
     out << "The last " << count << " of its log entries do not fit " << which
         << ", which was changed outside Quorate. They were not applied.\n";
   }
@@ -117,7 +116,9 @@ int run_recover(const RecoverOptions& options, std::istream& in, std::ostream& o
   if (cluster_id.empty()) cluster_id = new_cluster_id();
   if (!options.yes && (::isatty(STDIN_FILENO) == 0 || !is_confirmed(*kept, in, out)))
     return refuse("Nothing was changed. Confirm with --yes.");
-  if (auto done = begin_recovery(*kept, cluster_id, options.choices.without_log); !done)
+  if (auto noted = legacy::note_release_of_files(options.cluster); !noted)
+    return refuse(noted.error().message);
+  if (auto done = begin_recovery(*kept, cluster_id); !done)
     return refuse(done.error().message + ". Nothing was changed.");
   return finish_recovery(*kept, copies, options.choices, out);
 }

@@ -14,8 +14,8 @@
 #include <stop_token>
 #include <thread>
 
-#include "common/csv/csv_compat.hpp"
 #include "common/process/logging.hpp"
+#include "core/runtime/contention.hpp"
 #include "core/util/memory_budget.hpp"
 #include "core/util/waiting.hpp"
 #include "server/access/first_admin.hpp"
@@ -32,10 +32,12 @@
 #include "server/cluster/cluster_member.hpp"
 #include "server/cluster/embedded_cluster.hpp"
 #include "server/cluster/shared_cluster.hpp"
+#include "server/diff/diff_workers.hpp"
 #include "server/health/health_notifier.hpp"
 #include "server/history/webhooks/webhook_target.hpp"
 #include "server/http/http_server.hpp"
 #include "server/legacy/sql_log_upgrade.hpp"
+#include "server/settings/settings_service.hpp"
 #include "server/telemetry/trace_exporter.hpp"
 
 namespace quorate {
@@ -121,7 +123,7 @@ void shut_down(const ClusterServices& services, HistoryServices* history, HttpSe
   if (!server.wait_for_connections(std::chrono::ceil<std::chrono::milliseconds>(time_left))) {
     spdlog::warn("some requests were not finished in time");
   }
-  if (services.backup_keeper) services.backup_keeper->finish();
+  services.settings.finish();
   services.databases.stop();
   if (!services.running.stop(time_to_finish)) spdlog::warn("some accepted writes got no response");
   server.wait_for_connections(kLastAnswers);
@@ -180,7 +182,7 @@ ApiLimits api_limits(const ServeConfig& config) {
 }
 
 // Takes over what may change while the server runs, and names the rest.
-void reload(const ReadConfig& read_config, GivenSettings& given, LiveSettings& settings,
+void reload(const ReadConfig& read_config, GivenSettings given, SettingsService& settings,
             DatabaseActivities& activities) {
   auto loaded = read_config();
   if (!loaded) {
@@ -188,6 +190,7 @@ void reload(const ReadConfig& read_config, GivenSettings& given, LiveSettings& s
     return spdlog::error("SIGHUP: the configuration has errors, so nothing was changed");
   }
   for (const std::string& warning : loaded->warnings) spdlog::warn("{}", warning);
+  settings.reload(*loaded);
   for (const Setting& setting : serve_settings()) {
     const std::vector<std::string>& values = loaded->given[setting.name].values;
     if (given[setting.name].values == values) continue;
@@ -195,10 +198,8 @@ void reload(const ReadConfig& read_config, GivenSettings& given, LiveSettings& s
       spdlog::warn("SIGHUP: the change of {} needs a restart", setting.name);
       continue;
     }
-    given[setting.name].values = values;
     spdlog::info("SIGHUP: {} was changed", setting.name);
   }
-  settings.replace(live_settings(loaded->config));
   set_log_level(loaded->config.log_level);
   activities.set_slow(loaded->config.log_slow);
 }
@@ -206,17 +207,17 @@ void reload(const ReadConfig& read_config, GivenSettings& given, LiveSettings& s
 }  // namespace
 
 int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
-              const TakeFirstAdmin& take_first_admin) {
+              const TakeFirstAdmin& take_first_admin, const SettingsChange* restored) {
   const ServiceManager manager = ServiceManager::take_from_environment();
   ServeConfig& config = loaded.config;
   set_up_logging(config.log_level, config.log_format);
   for (const std::string& warning : loaded.warnings) spdlog::warn("{}", warning);
-  if (const Result<CompatRelease> compat = compat_release(); !compat) return report(compat.error());
   block_awaited_signals();
   // Databases and logs hold everything, and the hashes of passwords.
   umask(0077);
   fit_to_file_limit(config);
   result_memory().set_limit(config.cluster.limits.result_memory_bytes);
+  process_contention.enable();
   const SpareMemory spare_memory;
   DatabaseActivities activities(config.log_slow);
   for (NodeConfig& node : config.cluster.nodes) {
@@ -232,6 +233,14 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
   }
   Result<AccessOptions> access = access_options(config);
   if (!access) return report(access.error());
+  LiveSettings request_settings(live_settings(config));
+  AppliedSettings applied(
+      [&](const ServeConfig& now) { request_settings.replace(live_settings(now)); });
+  if (auto usable = applied.begin_with(config); !usable) return report(usable.error());
+  access->jwt = [&applied] { return applied.jwt(); };
+  config.cluster.first_settings = {{"compatibility", to_string(kNewestCompatibility)}};
+  LoadedConfig own = loaded;
+  applied.connect(config);
   if (auto usable = check_webhook_authorities(config.history.webhook_authorities); !usable)
     return report(usable.error());
   if (auto upgraded = legacy::upgrade_sql_logs(config.cluster, is_ending_signal_pending);
@@ -245,8 +254,12 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
   const Result<std::unique_ptr<NodeCredentials>> credentials = NodeCredentials::open(config);
   if (!credentials) return report(credentials.error());
   const AuditLog audit(config.audit_log);
-  Result<std::unique_ptr<RunningCluster>> cluster = open_cluster(
-      loaded, {.token_holders = token_holders, .audit = audit, .gate = (*credentials)->gate()});
+  PeerNotes notes;
+  Result<std::unique_ptr<RunningCluster>> cluster =
+      open_cluster(loaded, {.token_holders = token_holders,
+                            .audit = audit,
+                            .notes = notes,
+                            .gate = (*credentials)->gate()});
   if (!cluster && cluster.error().code == ErrorCode::shutting_down) {
     spdlog::info("{}", cluster.error().message);
     return EXIT_SUCCESS;
@@ -254,6 +267,7 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
   if (!cluster) return report(cluster.error());
   RestoreUpload::remove_leftovers(UploadPlace::of(config.cluster));
   HttpMetrics metrics;
+  access->databases = (*cluster)->databases();
   Authenticator authenticator((*cluster)->cluster(), audit, std::move(*access));
   if (find_shared_engine(config.cluster.engine) && authenticator.needs_first_user()) {
     return report({.code = ErrorCode::malformed_request,
@@ -261,7 +275,7 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
                               "engine: give --admin-token-file, or --insecure."});
   }
   UserQuota quota;
-  LiveSettings settings(live_settings(config));
+  auto settings = std::make_unique<SettingsService>(std::move(own), **cluster, applied, notes);
   const ApiLimits limits = api_limits(config);
   ServerProcess process{.cluster = (*cluster)->cluster(),
                         .authenticator = authenticator,
@@ -274,6 +288,7 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
   ClusterServices services{.running = **cluster,
                            .process = process,
                            .limits = limits,
+                           .settings = *settings,
                            .metrics = metrics,
                            .databases = databases,
                            .main = *databases.main(),
@@ -282,42 +297,42 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
                            .node_gate = (*credentials)->gate()};
   services.certificates = {config.http.tls.certificate, config.cluster.member.certificate};
   services.certificates.erase("");
-  if (!config.backup.to.empty()) {
-    auto store = BackupStore::open(config.backup.to, config.backup.key_file);
-    if (!store) return report(store.error());
-    services.backup_keeper =
-        std::make_unique<BackupKeeper>(**cluster, std::move(*store), config.backup);
-  }
-  const Api api(services, settings, quota, config.trace.sampling);
+  DiffWorkers diffs(process.uploads,
+                    [&services] { return services.settings.applied().backup_options(); });
+  process.diffs = &diffs;
+  const Api api(services, request_settings, quota, config.trace.sampling);
   Result<std::unique_ptr<HttpServer>> server = HttpServer::start(config.http, api);
   if (!server) return report(server.error());
 
   announce(**cluster, **server);
   std::jthread first_admin;
   if (take_first_admin || authenticator.needs_first_user()) {
-    first_admin = std::jthread([&process, &take_first_admin](const std::stop_token& stop) {
-      create_first_admin(process.cluster, stop,
-                         take_first_admin ? take_first_admin : announce_admin);
-    });
+    first_admin =
+        std::jthread([&process, &take_first_admin, restored](const std::stop_token& stop) {
+          create_first_admin(process.cluster, stop,
+                             take_first_admin ? take_first_admin : announce_admin, restored);
+        });
   }
   std::jthread roster = keep_backup_roster(**cluster, !config.backup.to.empty());
   HealthNotifier notifier(manager, services.judged());
   wait_for_ending_signal([&] {
     manager.report_reloading();
-    reload(read_config, loaded.given, settings, activities);
+    reload(read_config, settings->own_settings(), *settings, activities);
     manager.report_reloaded();
   });
   first_admin = {};
   roster = {};
   // A process with all nodes has nobody to leave its clients to.
   const bool delays =
-      !config.cluster.member.id.empty() || loaded.given.contains("shutdown-delay-ms");
+      (!config.cluster.member.id.empty() && *limits.core.compatibility > Compatibility::v0_3) ||
+      loaded.given.contains("shutdown-delay-ms");
   const auto delay = delays ? config.http.timeouts.shutdown_delay : std::chrono::milliseconds(0);
   const ShutdownWatchdog deadline(delay + 2 * config.http.timeouts.shutdown + 2 * kLastAnswers);
   notifier.stop();
   shut_down(services, history.get(), **server, delay, config.http.timeouts.shutdown);
-  // Requests for metrics used it until now, and it uses the cluster.
-  services.backup_keeper.reset();
+  diffs.stop();
+  // Requests used it until now, and it uses the cluster.
+  settings.reset();
   // Ended before the server and `history`, because late responses still need their io_contexts.
   for (BaseSlot& slot : process.bases) slot.worker = {};
   cluster->reset();

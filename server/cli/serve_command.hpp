@@ -5,6 +5,7 @@
 #include <functional>
 
 #include "config/loader.hpp"
+#include "core/cluster/cluster_settings.hpp"
 
 namespace quorate {
 
@@ -17,8 +18,10 @@ using TakeFirstAdmin = std::function<void(const std::string& token)>;
 // Blocks until the process is told to stop. Must be called from the main thread before any other
 // thread is started, because it blocks the signals for all threads. Returns the exit code: 0 for
 // success, 2 if the configuration does not match the databases, 1 for any other failure to start.
-// Failures are reported as one sentence on standard error.
+// Failures are reported as one sentence on standard error. For `restored`, see
+// create_first_admin().
 int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
-              const TakeFirstAdmin& take_first_admin = {});
+              const TakeFirstAdmin& take_first_admin = {},
+              const SettingsChange* restored = nullptr);
 
 }  // namespace quorate

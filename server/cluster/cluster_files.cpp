@@ -155,6 +155,12 @@ bool has_other_copies(const NodeConfig& node, const Membership& membership) {
   });
 }
 
+// Returns whether the node has other databases, which it can serve without `main`.
+bool has_further_files(const NodeConfig& node, const NodeFiles& files) {
+  const auto further = list_database_files(node);
+  return files.latest_membership().has_state && further && !further->empty();
+}
+
 // Returns whether a log that does not open is damaged, rather than of another release, and whether
 // other nodes can replace it. Only the database can still tell who they are.
 bool can_replace_log(const std::string& engine_name, const NodeConfig& node) {
@@ -196,7 +202,7 @@ Result<void> open_database(const std::string& engine_name, const NodeConfig& nod
                            bool is_checked) {
   Result<void> opened = read_database(engine_name, node, files);
   if (!opened && opened.error().code == ErrorCode::corrupt &&
-      has_other_copies(node, files.latest_membership())) {
+      (has_other_copies(node, files.latest_membership()) || has_further_files(node, files))) {
     if (auto done = set_database_aside(node, opened.error()); !done) return done;
     opened = read_database(engine_name, node, files);
   }
@@ -334,6 +340,36 @@ Result<void> write_quarantine_marker(const NodeConfig& node, const std::string& 
 void remove_quarantine_marker(const NodeConfig& node) {
   std::error_code ignored;
   fs::remove(quarantine_marker(node), ignored);
+}
+
+MainFiles main_files_of(const std::string& engine_name, const NodeConfig& node,
+                        const NodeFiles& started, ConsistencyMode mode) {
+  auto open = [=, stored = started.stored,
+               identity = started.log_identity](ReplicaOptions& replica) -> Result<void> {
+    NodeFiles files;
+    files.stored = stored;
+    files.log_identity = identity;
+    // The members may have changed since the start, so unusable files make way in any case.
+    Result<void> done = read_database(engine_name, node, files);
+    if (!done && done.error().code == ErrorCode::corrupt) {
+      done = set_database_aside(node, done.error());
+      if (done) done = read_database(engine_name, node, files);
+    }
+    if (done) done = check_identity(node, files, identity.cluster_id);
+    if (done && !files.meta) done = replace_lost_database(node, files, mode);
+    if (!done) return done;
+    replica.engine = std::move(files.engine);
+    replica.snapshots = open_snapshot_files(node.log);
+    replica.repair |= fs::exists(quarantine_marker(node));
+    return {};
+  };
+  auto distrust = [node](const std::string& why) {
+    if (why.empty()) return remove_quarantine_marker(node);
+    if (fs::exists(quarantine_marker(node))) return;
+    if (auto marked = write_quarantine_marker(node, why); !marked)
+      spdlog::error("{}", marked.error().message);
+  };
+  return {.open = std::move(open), .distrust = std::move(distrust)};
 }
 
 void note_closed(const NodeConfig& node) {

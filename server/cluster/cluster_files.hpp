@@ -8,6 +8,7 @@
 #include <string>
 
 #include "core/cluster/cluster_config.hpp"
+#include "core/replica/replica_opening.hpp"
 #include "core/storage/file_log_store.hpp"
 #include "core/storage/replicated_engine.hpp"
 #include "core/storage/snapshot_store.hpp"
@@ -44,7 +45,8 @@ struct NodeFiles {
 
 // Opens the node's files. A log that has lost durable entries is moved aside; the node then belongs
 // to no cluster, as if its files were gone. A damaged database is also moved aside if the log knows
-// of other nodes that may have a copy. Errors: io_error, corrupt, not_found (engine).
+// of other nodes that may have a copy, or if the node has further databases. Errors: io_error,
+// corrupt, not_found (engine).
 Result<NodeFiles> open_node_files(const std::string& engine, const NodeConfig& node);
 
 // Returns identity_mismatch, naming the value that differs, if the database or the log does not
@@ -83,6 +85,10 @@ std::string role_of(const NodeConfig& node);
 // re-syncs its content from the other nodes.
 Result<void> write_quarantine_marker(const NodeConfig& node, const std::string& reason);
 void remove_quarantine_marker(const NodeConfig& node);
+
+// For a running node that was opened with these files. It checks the database as a start does.
+MainFiles main_files_of(const std::string& engine_name, const NodeConfig& node,
+                        const NodeFiles& started, ConsistencyMode mode);
 
 // Records how a database that has just been closed looks from outside. If it looks different when
 // the node is opened again, another program may have changed it. A missing record proves nothing,

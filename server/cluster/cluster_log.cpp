@@ -39,8 +39,10 @@ void ClusterLog::note_troubles(const std::vector<NodeStatus>& nodes) {
     const auto before = std::ranges::find(last_.nodes, node.id, &NodeStatus::id);
     const bool is_new =
         before == last_.nodes.end() || before->detail != node.detail || before->state != node.state;
+    // Every node that joins begins as a learner without data.
+    const auto level = node.role == "learner" ? spdlog::level::info : spdlog::level::warn;
     if (is_new && node.state == "catching_up" && !node.detail.empty())
-      spdlog::warn("node {} is behind: {}", node.id, node.detail);
+      spdlog::log(level, "node {} is behind: {}", node.id, node.detail);
     else if (node.role == "leader" && !finding_of(node).empty() &&
              (before == last_.nodes.end() || finding_of(*before) != finding_of(node)))
       spdlog::warn("the leader, node {}, reports: {}", node.id, finding_of(node));

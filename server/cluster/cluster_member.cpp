@@ -214,6 +214,7 @@ Result<std::unique_ptr<ClusterMember>> ClusterMember::open(ClusterConfig config,
   impl->wanted_cluster_id = config.cluster_id;
   impl->belongs = files->belongs_to_cluster();
   impl->token_holders = &services.token_holders;
+  impl->notes = &services.notes;
   impl->admission.emplace(node.id, services, files->latest_membership());
   impl->releases.follow(files->latest_membership());
   auto options = member_peer_options(config, files->cluster_id(), files->stored.instance);
@@ -250,6 +251,7 @@ Result<std::unique_ptr<ClusterMember>> ClusterMember::open(ClusterConfig config,
     impl->endpoint->attach(impl->id, *impl);
     impl->say_what_is_awaited();
   }
+  services.notes.send_through(*impl->endpoint);
   impl->tick_later();
   return std::unique_ptr<ClusterMember>(new ClusterMember(std::move(impl)));
 }

@@ -19,11 +19,13 @@ namespace quorate {
 
 class AuditLog;
 class NodeGate;
+class PeerNotes;
 
 // What a member shares with the rest of its process. All must outlive it.
 struct MemberServices {
   AdminTokenHolders& token_holders;
   const AuditLog& audit;
+  PeerNotes& notes;
   // Null without TLS between the nodes.
   NodeGate* gate = nullptr;
 };

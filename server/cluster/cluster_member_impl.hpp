@@ -16,6 +16,7 @@
 #include "server/cluster/release_gate.hpp"
 #include "server/cluster/shared_witness.hpp"
 #include "server/peer/peer_endpoint.hpp"
+#include "server/peer/peer_notes.hpp"
 
 namespace quorate {
 
@@ -48,6 +49,9 @@ struct ClusterMember::Impl final : PeerObserver, MessageReceiver {
     peers.erase(node);
   }
   void on_expelled(const std::string& why) override { admission->note_expelled(why); }
+  void on_note(const PeerHello& from, std::string_view bytes) override {
+    notes->deliver(from, bytes);
+  }
 
   // --- MessageReceiver, while this node belongs to no cluster; any thread ---
   void receive(Message message) override {
@@ -100,6 +104,7 @@ struct ClusterMember::Impl final : PeerObserver, MessageReceiver {
   std::string wanted_cluster_id;
   // Set before the endpoint starts.
   AdminTokenHolders* token_holders = nullptr;
+  PeerNotes* notes = nullptr;
   // Set before the endpoint starts.
   std::optional<MemberAdmission> admission;
   // Kept open while this node belongs to no cluster.

@@ -60,6 +60,7 @@ std::vector<std::string> find_faults(const DatabaseSurvey& survey) {
 
 void describe_further(const DatabaseSurvey& survey, std::ostream& out) {
   const std::size_t faults = find_faults(survey).size();
+  if (faults == 0 && survey.databases.empty()) return;
   out << "  " << count_of(survey.databases.size(), "database", "databases") << " besides main: "
       << (faults == 0 ? "no damage found" : count_of(faults, "fault", "faults") + ", see below")
       << "\n";

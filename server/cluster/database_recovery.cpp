@@ -6,6 +6,7 @@
 
 #include "core/catalog/catalog_file.hpp"
 #include "core/catalog/database_meta.hpp"
+#include "core/legacy/state_in_main.hpp"
 #include "core/storage/file.hpp"
 #include "core/storage/snapshot_files.hpp"
 #include "engines/registry.hpp"
@@ -61,19 +62,28 @@ class DatabaseRecovery {
         next_(former_.catalog) {
     include(log_.end());
     include(former_.checkpoint);
+    // The cluster's state may be ahead of both.
+    include({.index = std::max(next_.cluster().main_index, next_.cluster().settings.version)});
   }
 
-  Result<RecoveryLosses> run(FileLogStore& log, Membership membership) {
+  Result<RecoveryLosses> run(FileLogStore& log, const Membership& begun) {
     for (const auto& [id, record] : former_.catalog.records()) {
-      // The membership is that of `main`, which may be behind the catalog.
-      if (record.info.is_volume) membership.has_volumes = true;
       if (auto done = keep_or_drop(record); !done) return fail(done);
     }
     Result<void> done = set_others_aside();
     if (done) done = recover_main();
-    if (done) done = log.write({.hard_state = HardState{.term = end_.term, .voted_for = {}}});
+    if (!done) return fail(done);
+    // The entries may have upgraded the cluster, and `main` may be behind the catalog.
+    Membership membership = next_.cluster().membership;
+    membership.members = begun.members;
+    membership.has_state |= begun.has_state || former_.catalog.knows_cluster() ||
+                            (log_.base() && log_.base()->membership.has_state);
+    membership.has_databases |= begun.has_databases || membership.has_state;
+    membership.settings = next_.cluster().settings;
+    next_.begin_cluster(membership);
+    done = log.write({.hard_state = HardState{.term = end_.term, .voted_for = {}}});
     if (done) done = log.install(end_, membership);
-    if (done) done = write_catalog();
+    if (done && membership.has_databases) done = write_catalog();
     if (!done) return fail(done);
     return std::move(losses_);
   }
@@ -93,7 +103,7 @@ class DatabaseRecovery {
     }
     Result<Position> last = recover(record);
     if (!last && is_damage(last.error()) && can_rebuild(record)) {
-      losses_.dropped_entries.erase(info.name);
+      losses_.dropped_entries.erase("its database " + info.name);
       const Result<void> moved = store_->set_aside(info.id);
       last = moved ? recover(record) : fail(moved);
     }
@@ -134,7 +144,7 @@ class DatabaseRecovery {
     ReplicatedEngine& engine = *opened->engine;
     Result<void> done = prepare(record, *opened);
     const Digest before = done ? engine.get_digest() : Digest();
-    if (done) done = catch_up(&record, *opened);
+    if (done) done = catch_up(record, "its database " + record.info.name, *opened);
     // Other nodes would create it empty, although another program has written to it.
     const bool is_filled = engine.get_version() == record.created && engine.get_digest() != before;
     // Its history tells of such a change only with an entry, which no client may be beyond.
@@ -174,18 +184,17 @@ class DatabaseRecovery {
     return is_distrusted ? engine.trust_content() : Result<void>();
   }
 
-  // `record` is null for `main`. The entries come first, because none fits any more once a changed
-  // content is trusted.
-  Result<void> catch_up(const DatabaseRecord* record, OpenedDatabase& opened) {
+  // The entries come first, because none fits any more once a changed content is trusted.
+  Result<void> catch_up(const DatabaseRecord& record, const std::string& which,
+                        OpenedDatabase& opened) {
     ReplicatedEngine& engine = *opened.engine;
     const auto meta = engine.read_meta();
     if (!meta) return fail(meta);
     const Position copy = meta->value().applied;
     const EntryRange missing = engine.missing_entries();
     const Index applied = missing.empty() ? copy.index : missing.after;
-    const DatabaseId id = record != nullptr ? record->info.id : kMainDatabase;
     const auto read = [&](Index from) {
-      return log_.entries_of(id, record != nullptr ? former_.needs_log_after(*record, from) : from);
+      return log_.entries_of(record.info.id, former_.needs_log_after(record, from));
     };
     auto own = read(applied);
     if (own && own->reach < copy.index) {
@@ -193,7 +202,7 @@ class DatabaseRecovery {
       own = read(copy.index);
     }
     if (!own) return fail(own);
-    const Index certain = std::max(copy.index, record != nullptr ? record->last.index : 0);
+    const Index certain = std::max(copy.index, record.last.index);
     // A file from another node may have entries of a later term than this log's.
     const auto unwanted = std::ranges::find_if(own->entries, [&](const Entry& entry) {
       return entry.index > certain && (choices_.without_log || entry.term < copy.term);
@@ -201,10 +210,7 @@ class DatabaseRecovery {
     const std::span<const Entry> entries(own->entries.begin(), unwanted);
     const auto fitting = replay_offline(entries, engine, *opened.snapshots);
     if (!fitting) return fail(fitting);
-    if (*fitting != entries.size()) {
-      const std::string name = record != nullptr ? record->info.name : std::string(kMainName);
-      losses_.dropped_entries[name] = entries.size() - *fitting;
-    }
+    if (*fitting != entries.size()) losses_.dropped_entries[which] = entries.size() - *fitting;
     if (auto leveled = level_with_copy(engine); !leveled) return leveled;
     return engine.trust_content();
   }
@@ -237,12 +243,13 @@ class DatabaseRecovery {
     OpenedDatabase main{.engine = std::move(*engine),
                         .snapshots = open_snapshot_files(kept_.node.log)};
     if (auto done = install_completed_snapshot(*main.engine, *main.snapshots); !done) return done;
-    if (auto done = catch_up(nullptr, main); !done) return done;
+    if (auto done = catch_up(DatabaseRecord(), "this copy", main); !done) return done;
     include(main.engine->get_version());
     ++end_.index;
     if (auto done = main.engine->commit_at(end_); !done) return done;
-    const auto durable = main.engine->flush();
-    return durable ? Result<void>() : fail(durable);
+    if (const auto durable = main.engine->flush(); !durable) return fail(durable);
+    const auto meta = main.engine->read_meta();
+    return meta ? adopt_state_of_main(next_, meta->value()) : fail(meta);
   }
 
   Result<void> write_catalog() {
@@ -298,9 +305,11 @@ Result<RecoveryLosses> recover_databases(const LocalCopy& kept, const RecoveryCh
   if (present && *present && (*present)->instance == stored->instance) return RecoveryLosses();
   auto former_log = FormerLog::open(kept.log_directory);
   if (!former_log) return fail(former_log);
-  Result<FormerCatalog> former =
-      choices.only_main ? FormerCatalog()
-                        : read_former_catalog(kept.node, kept.meta.cluster_id, *former_log);
+  Result<FormerCatalog> former = read_former_catalog(kept.node, kept.meta.cluster_id, *former_log);
+  // Only a cluster without the marker is certain to have had no other database.
+  if (!former && (choices.only_main || !stored->membership.has_databases))
+    former = rescue_cluster_state(*former_log);
+  if (former && choices.only_main) former->catalog.drop_databases();
   if (!former) return fail(former.error().code, about_lost_catalog(former.error().message));
   DatabaseRecovery recovery(kept, choices,
                             {.instance = stored->instance, .identity = log.identity()},

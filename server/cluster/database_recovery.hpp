@@ -1,4 +1,4 @@
-// Recovers the kept copy of a cluster that has several databases (see recovery.hpp). Blocks.
+// Recovers the kept copy of a cluster (see recovery.hpp). Blocks.
 //
 // Each database gets the entries of the former log that fit it, and the new cluster's id. Then the
 // new log begins after all of them, with a catalog of just these files. So a node that joins
@@ -27,7 +27,7 @@ struct RecoveryChoices {
 };
 
 struct RecoveryLosses {
-  // How many entries do not fit a database, by its name.
+  // How many entries do not fit a database, by the words that name it in a sentence.
   std::map<std::string, Index> dropped_entries = {};
   // Has the files of databases that the new cluster does not have. Empty if there are none.
   std::string set_aside = {};
@@ -37,7 +37,7 @@ struct RecoveryLosses {
 // be kept and is not given up, or lacks one that is named.
 Result<void> check_databases_can_be_kept(const LocalCopy& kept, const RecoveryChoices& choices);
 
-// `log` is the new one, and has no entries. Errors: io_error, disk_full, corrupt.
+// `log` is the new one. Errors: io_error, disk_full, corrupt.
 Result<RecoveryLosses> recover_databases(const LocalCopy& kept, const RecoveryChoices& choices,
                                          FileLogStore& log);
 

@@ -30,7 +30,7 @@ Result<FormerCatalog> read_former_catalog(const NodeConfig& node, const std::str
   Result<Catalog> stored = read_checkpoint(node, cluster_id, log);
   // A log that begins before the first further database tells of all of them.
   const bool is_from_log = !stored && stored.error().code == ErrorCode::corrupt && log.base() &&
-                           !log.base()->membership.has_databases;
+                           has_whole_catalog(log.base()->position, log.base()->membership);
   if (!stored && !is_from_log) return fail(stored);
   FormerCatalog former{.catalog = stored ? std::move(*stored) : Catalog(log.base()->position)};
   former.checkpoint = former.catalog.position();
@@ -42,6 +42,17 @@ Result<FormerCatalog> read_former_catalog(const NodeConfig& node, const std::str
     // Every node refuses the same changes.
     const Result<void> applied = former.catalog.apply(entry);
     if (!applied && applied.error().code == ErrorCode::corrupt) return fail(applied);
+  }
+  return former;
+}
+
+Result<FormerCatalog> rescue_cluster_state(FormerLog& log) {
+  const auto changes = log.catalog_entries(log.base() ? log.base()->position.index : 0);
+  if (!changes) return fail(changes);
+  FormerCatalog former;
+  for (const Entry& entry : changes->entries) {
+    if (entry.database != kClusterEntry) continue;
+    if (auto applied = former.catalog.apply(entry); !applied) return fail(applied);
   }
   return former;
 }

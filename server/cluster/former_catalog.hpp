@@ -2,6 +2,7 @@
 // nothing. Blocks.
 #pragma once
 
+#include <algorithm>
 #include <string>
 
 #include "core/catalog/catalog.hpp"
@@ -20,7 +21,9 @@ struct FormerCatalog {
 
   // Returns the index after which a database that has come up to `applied` needs the log.
   Index needs_log_after(const DatabaseRecord& record, Index applied) const {
-    return applied < record.last.index || applied > checkpoint.index ? applied : checkpoint.index;
+    const bool is_at_checkpoint =
+        catalog.find(record.info.id) != nullptr && applied >= record.last.index;
+    return is_at_checkpoint ? std::max(applied, checkpoint.index) : applied;
   }
 };
 
@@ -28,5 +31,9 @@ struct FormerCatalog {
 // that fits the log; the message says why), io_error.
 Result<FormerCatalog> read_former_catalog(const NodeConfig& node, const std::string& cluster_id,
                                           FormerLog& log);
+
+// Returns a catalog without databases. It has the changes of accounts and settings that are still
+// in the log, which the spare copy in `main` may lack. Errors: those of rescue_log().
+Result<FormerCatalog> rescue_cluster_state(FormerLog& log);
 
 }  // namespace quorate

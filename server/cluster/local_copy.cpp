@@ -33,7 +33,7 @@ Result<void> read_log(LocalCopy& copy) {
 }
 
 bool tells_of_databases(const Entry& entry) {
-  if (entry.kind != EntryKind::membership) return entry.database != kMainDatabase;
+  if (entry.kind != EntryKind::membership) return entry.kind == EntryKind::catalog;
   return parse_membership(*entry.payload).value_or(Membership()).has_databases;
 }
 

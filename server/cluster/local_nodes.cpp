@@ -56,7 +56,8 @@ void log_database_down(const NodeId& node, const DatabaseInfo& database, NodeSta
   const std::string name = database.name + " (" + database_id_text(database.id) + ")";
   if (state == NodeState::installing) return spdlog::info("database {}: {}", name, why.message);
   spdlog::error("database {} on node {} {}: {}", name, node,
-                state == NodeState::quarantined ? "will be repaired" : "is down", why.message);
+                state == NodeState::quarantined ? "is quarantined and will be repaired" : "is down",
+                why.message);
 }
 
 }  // namespace
@@ -86,10 +87,13 @@ Result<Runtime> LocalNodes::Impl::open_data_node(const NodeConfig& node, NodeFil
   Runtime runtime{.last_log = files.stored.last()};
   runtime.consensus = std::make_unique<ThreadExecutor>(node.id + "-raft");
   runtime.writer = std::make_unique<ThreadExecutor>(node.id + "-writer");
-  runtime.readers = std::make_unique<GrowingPool>(
-      GrowingPool::Options{.name = node.id + "-reader", .threads = config.reader_threads});
+  runtime.readers =
+      std::make_unique<GrowingPool>(GrowingPool::Options{.name = node.id + "-reader",
+                                                         .threads = config.reader_threads,
+                                                         .spare_threads = 1,
+                                                         .slices = &process_time_slices()});
   runtime.lanes = std::make_unique<GrowingPool>(lane_pool(node.id, config.limits));
-  runtime.lane_timers = std::make_unique<ThreadExecutor>(node.id + "-timers");
+  runtime.lane_timers = std::make_unique<ThreadExecutor>(node.id + "-control");
   const bool installs = files.snapshots->completed().has_value();
   if (!files.meta) {
     if (auto done = replace_lost_database(node, files, config.mode); !done) return fail(done);
@@ -100,6 +104,7 @@ Result<Runtime> LocalNodes::Impl::open_data_node(const NodeConfig& node, NodeFil
         "the database of node {} was changed while the node was stopped; all copies will be "
         "compared",
         node.id);
+  MainFiles main_files = main_files_of(config.engine, node, files, config.mode);
   auto opened = DbNode::open({.node = node,
                               .limits = config.limits,
                               .timing = config.timing,
@@ -109,12 +114,12 @@ Result<Runtime> LocalNodes::Impl::open_data_node(const NodeConfig& node, NodeFil
                               .is_altered = files.is_altered,
                               .trusts_content = trusting.erase(node.id) != 0,
                               .hosts_all_members = has_whole_cluster(),
-                              .keeps_format = config.keeps_format,
                               .engine_name = config.engine,
                               .engine_version = files.engine->version(),
                               .engine = std::move(files.engine),
                               .log = std::move(files.log),
                               .snapshots = std::move(files.snapshots),
+                              .main_files = std::move(main_files),
                               .space = std::move(files.space),
                               .databases = open_node_databases(config.engine, node),
                               .consensus = *runtime.consensus,

@@ -55,16 +55,17 @@ class NodeDatabases final : public DatabaseStore {
         directory_(databases_directory_of(node_)) {}
 
   Result<OpenedDatabase> open(DatabaseId id) override {
+    const fs::path path = database_path_of(node_, id);
+    const bool is_plain = path.parent_path() == directory_;
     // A directory that exists may be left by a process that ended before it was durable.
-    if (!has_durable_directory_ || !is_present(directory_)) {
+    if (is_plain && (!has_durable_directory_ || !is_present(directory_))) {
       if (auto created = create_durable_directory(directory_); !created) return fail(created);
       has_durable_directory_ = true;
     }
-    const fs::path path = database_path_of(node_, id);
     auto engine =
         open_engine(engine_, {.uri = path,
                               .activity = node_.activity_of ? node_.activity_of(id) : nullptr,
-                              .is_plain = true});
+                              .is_plain = is_plain});
     if (!engine) return fail(engine);
     // For an engine without files, an empty one shows list() that the database exists.
     if (!is_present(path) && !File(path, O_CREAT | O_WRONLY).is_open())
@@ -95,6 +96,11 @@ class NodeDatabases final : public DatabaseStore {
   Result<void> remove(DatabaseId id) override {
     const fs::path path = database_path_of(node_, id);
     forget_database(engine_, path);
+    // After a crash, a database file without its state would count as damaged.
+    if (is_present(path)) {
+      if (auto removed = system_disk().remove(path); !removed) return removed;
+      if (auto synced = sync_directory(directory_); !synced) return synced;
+    }
     auto names = names_in(directory_);
     if (!names) return fail(names);
     const std::string prefix = path.filename();
@@ -121,6 +127,14 @@ class NodeDatabases final : public DatabaseStore {
     return system_disk().size_of(database_path_of(node_, id)).value_or(0);
   }
 
+  std::uint64_t disk_bytes(DatabaseId id) override {
+    const std::string path = database_path_of(node_, id);
+    std::uint64_t sum = 0;
+    for (const char* suffix : kDatabaseSuffixes)
+      sum += system_disk().size_of(database_file(path, suffix)).value_or(0);
+    return sum;
+  }
+
   Disk& disk() override { return system_disk(); }
   fs::path catalog_file() const override { return catalog_file_of(node_); }
 
@@ -142,6 +156,7 @@ fs::path databases_directory_of(const NodeConfig& node) {
 }
 
 fs::path database_path_of(const NodeConfig& node, DatabaseId id) {
+  if (id == kMainDatabase) return node.database;
   return databases_directory_of(node) / database_id_text(id).append(kDatabaseExtension);
 }
 

@@ -16,6 +16,7 @@ namespace quorate {
 
 std::filesystem::path catalog_file_of(const NodeConfig& node);
 std::filesystem::path databases_directory_of(const NodeConfig& node);
+// Also for `main`, which a store can open for a node that does not run.
 std::filesystem::path database_path_of(const NodeConfig& node, DatabaseId id);
 
 // Touches no file of a database. Only one store of a node may be in use at a time.

@@ -4,45 +4,38 @@
 #include <utility>
 
 #include "core/replica/log_replay.hpp"
+#include "core/replica/replica_restore.hpp"
 #include "core/wire/batch_codec.hpp"
 
 namespace quorate {
 namespace {
 
-// No client retries the restore in the new cluster, so its outcome is not kept.
 Result<void> finish_restore(const Entry& entry, const RestoreEnd& end, ReplicatedEngine& engine,
                             SnapshotStore& snapshots) {
   const auto is_whole = snapshots.has_replacement(end);
   if (!is_whole) return fail(is_whole);
-  if (!*is_whole || !end.is_base)
-    return fail(ErrorCode::quarantined, "This node has not received the file of the restore.");
-  if (auto prepared = snapshots.prepare_replacement(); !prepared) return prepared;
-  auto meta = engine.read_meta();
-  if (!meta) return fail(meta);
-  ClusterMeta next = std::move(*meta).value();
-  next.applied = entry.position();
-  next.digest = chain(next.digest, end.digest);
-  if (const auto clock_us = clock_of_restore(*entry.payload))
-    next.clock_us = clock_after(next.clock_us, *clock_us);
-  if (auto made = snapshots.complete_replacement(engine, next, {}, ContentFormat::pages); !made)
-    return made;
+  if (!*is_whole) {
+    return fail(ErrorCode::corrupt, "The beginning of the file that entry " +
+                                        std::to_string(entry.index) + " restores is missing.");
+  }
+  if (auto made = make_replacement(entry, end, engine, engine, snapshots); !made) return made;
   return install_completed_snapshot(engine, snapshots);
 }
 
-Result<void> replay_restore(const Entry& entry, ReplicatedEngine& engine,
+}  // namespace
+
+Result<void> replay_restore(const Entry& entry, bool is_new, ReplicatedEngine& engine,
                             SnapshotStore& snapshots) {
   const auto record = decode_restore(*entry.payload);
   if (!record) return fail(record);
-  if (record->end) return finish_restore(entry, *record->end, engine, snapshots);
+  if (record->end && is_new) return finish_restore(entry, *record->end, engine, snapshots);
   if (record->bytes.empty()) {
     snapshots.drop_replacement();
   } else if (auto written = snapshots.write_replacement(*record); !written) {
     return written;
   }
-  return LogReplay(engine, entry.database).add(entry);
+  return is_new ? LogReplay(engine, entry.database).add(entry) : Result<void>();
 }
-
-}  // namespace
 
 Result<std::size_t> replay_offline(std::span<const Entry> entries, ReplicatedEngine& engine,
                                    SnapshotStore& snapshots) {
@@ -52,7 +45,7 @@ Result<std::size_t> replay_offline(std::span<const Entry> entries, ReplicatedEng
     // A restore cancels an unfinished batch.
     if (!replay || entry.kind == EntryKind::restore) replay.emplace(engine, entry.database);
     const Result<void> done = entry.kind == EntryKind::restore
-                                  ? replay_restore(entry, engine, snapshots)
+                                  ? replay_restore(entry, true, engine, snapshots)
                                   : replay->add(entry);
     if (done) continue;
     const ErrorCode code = done.error().code;

@@ -15,6 +15,12 @@ namespace quorate {
 Result<std::size_t> replay_offline(std::span<const Entry> entries, ReplicatedEngine& engine,
                                    SnapshotStore& snapshots);
 
+// Applies an entry of a restore. Unless it `is_new` to the engine, only its chunk is stored,
+// because a snapshot lacks the chunks that came before it. Errors: corrupt, quarantined, io_error,
+// disk_full.
+Result<void> replay_restore(const Entry& entry, bool is_new, ReplicatedEngine& engine,
+                            SnapshotStore& snapshots);
+
 // Replaces the database with the complete snapshot, if there is one. Unlike restore_completed(), it
 // keeps a damaged one, because no other node may be left. Errors: those of EngineFiles::restore().
 Result<void> install_completed_snapshot(ReplicatedEngine& engine, SnapshotStore& snapshots);

@@ -6,27 +6,23 @@
 #include <array>
 #include <filesystem>
 #include <memory>
-#include <span>
 #include <utility>
 
-#include "core/cluster/database_info.hpp"
-#include "core/replica/log_replay.hpp"
 #include "core/storage/durable_directories.hpp"
 #include "core/storage/file.hpp"
+#include "core/storage/lost_accounts.hpp"
 #include "engines/registry.hpp"
 #include "server/cluster/cluster_files.hpp"
 #include "server/cluster/database_files.hpp"
 #include "server/cluster/file_access.hpp"
+#include "server/cluster/former_catalog.hpp"
 #include "server/cluster/node_databases.hpp"
-#include "server/cluster/offline_replay.hpp"
 
 namespace quorate {
 namespace {
 
 namespace fs = std::filesystem;
 
-// Log entries are written in batches of this size.
-constexpr std::size_t kWriteBytes = 8UL * 1024 * 1024;
 // The only engine that keeps files.
 constexpr const char* kEngine = "sqlite";
 
@@ -126,55 +122,15 @@ Result<void> rename_database(const LocalCopy& kept, const LogIdentity& identity,
   return (*engine)->write_meta(next);
 }
 
-// Returns false if an entry does not fit. Those before it stay applied.
-Result<bool> apply_what_fits(std::span<const Entry> entries, EngineReplica& engine) {
-  const Result<void> applied = replay_entries(entries, engine);
-  if (applied || applied.error().code == ErrorCode::quarantined) return applied.has_value();
-  return fail(applied);
-}
-
-// After a crash, the state may lack entries that the copy has. Only the former log has these.
-Result<void> catch_up_with_copy(EngineReplica& engine, Index copy_index, const fs::path& log) {
-  const EntryRange missing = engine.missing_entries();
-  if (missing.empty() || missing.after >= copy_index) return {};
-  if (auto former = rescue_log(log, missing.after)) {
-    std::erase_if(former->entries, [&](const Entry& entry) { return entry.index > copy_index; });
-    if (auto applied = apply_what_fits(former->entries, engine); !applied) return fail(applied);
-  }
-  return engine.missing_entries().after < copy_index ? level_with_copy(engine) : Result<void>();
-}
-
-Result<void> truncate_log(const fs::path& directory, Index from) {
-  auto log = FileLogStore::open(directory);
-  return log ? (*log)->write({.truncate_from = from}) : fail(log);
-}
-
-// The entries come first, because none fits any more once a changed content is trusted.
-Result<Index> trust_only_database(const NodeConfig& kept) {
-  const auto opened = open_engine(kEngine, {.uri = kept.database});
-  if (!opened) return fail(opened);
-  ReplicatedEngine& engine = **opened;
-  if (engine.format() == ContentFormat::rows) return 0;
-  const auto meta = engine.read_meta();
-  if (!meta) return fail(meta);
-  if (!*meta) return fail(ErrorCode::corrupt, kept.database + " has no _cluster_meta any more");
-  const Index copy_index = (*meta)->applied.index;
-  if (auto done = catch_up_with_copy(engine, copy_index, kept.log); !done) return fail(done);
-  const auto log = rescue_log(recovered_log(kept), copy_index);
-  if (!log) return fail(log);
-  // Only a running node can put a base together.
-  const auto base = std::ranges::find(log->entries, EntryKind::restore, &Entry::kind);
-  const Result<bool> fits = apply_what_fits({log->entries.begin(), base}, engine);
-  if (!fits) return fail(fits);
-  if (auto done = level_with_copy(engine); !done) return fail(done);
-  const Digest before = engine.get_digest();
-  if (auto trusted = engine.trust_content(); !trusted) return fail(trusted);
-  if (auto durable = engine.flush(); !durable) return fail(durable);
-  const Index applied = engine.get_version().index;
-  const Index end = copy_index + log->entries.size();
-  if (applied == end || (*fits && engine.get_digest() == before)) return 0;
-  if (auto done = truncate_log(recovered_log(kept), applied + 1); !done) return fail(done);
-  return end - applied;
+Result<void> trust_kept_main(const LocalCopy& kept, EngineReplica& engine) {
+  auto log = FormerLog::open(kept.log_directory);
+  const auto former = log ? read_former_catalog(kept.node, kept.meta.cluster_id, *log) : fail(log);
+  // Without the rest of the log, the catalog may still have a user who was removed.
+  if (!former || !former->catalog.knows_cluster() ||
+      former->reach < std::max(log->end().index, kept.meta.applied.index))
+    return engine.trust_content();
+  const ClusterRecord& cluster = former->catalog.cluster();
+  return trust_with_accounts(engine, &cluster.accounts, cluster.membership);
 }
 
 }  // namespace
@@ -197,35 +153,13 @@ Result<void> check_none_is_being_recovered(const std::vector<NodeConfig>& nodes)
                   found->database + ".");
 }
 
-Result<void> copy_entries(const RescuedLog& from, FileLogStore& to) {
-  LogWrite next{.hard_state = HardState{.term = std::max(from.hard_state.term, from.last.term),
-                                        .voted_for = {}},
-                .truncate_from = {},
-                .append = {}};
-  std::size_t bytes = 0;
-  for (Entry entry : from.entries) {
-    // Memberships of the former cluster do not apply to the new one.
-    if (entry.kind == EntryKind::membership) {
-      entry.kind = EntryKind::noop;
-      entry.payload = std::make_shared<const std::string>();
-    }
-    bytes += entry.bytes();
-    next.append.push_back(std::move(entry));
-    if (bytes < kWriteBytes) continue;
-    if (auto written = to.write(std::exchange(next, {})); !written) return written;
-    bytes = 0;
-  }
-  return next.empty() ? Result<void>() : to.write(next);
-}
-
-Result<void> begin_recovery(const LocalCopy& kept, const std::string& cluster_id,
-                            bool without_log) {
+Result<void> begin_recovery(const LocalCopy& kept, const std::string& cluster_id) {
   {
     auto engine = open_engine(kEngine, {.uri = kept.node.database});
     if (!engine) return fail(engine);
     // If its state is lost, the copy may be unusable. That must be known before anything is moved.
     if (!(*engine)->check_health()) {
-      if (auto trusted = (*engine)->trust_content(); !trusted) return trusted;
+      if (auto trusted = trust_kept_main(kept, **engine); !trusted) return trusted;
     }
     // The new log starts at the database's position, which must therefore survive a power failure.
     if (auto durable = (*engine)->flush(); !durable) return fail(durable);
@@ -242,9 +176,9 @@ Result<void> begin_recovery(const LocalCopy& kept, const std::string& cluster_id
     const Membership membership{
         .members = {member},
         .has_databases = kept.further.has_value() || kept.meta.membership.has_databases,
-        .has_volumes = kept.meta.membership.has_volumes};
-    if (auto done = (*log)->install(kept.meta.applied, membership); !done) return done;
-    return without_log || kept.further ? Result<void>() : copy_entries(kept.log, **log);
+        .has_state = kept.meta.membership.has_state,
+        .settings = kept.meta.membership.settings};
+    return (*log)->install(kept.meta.applied, membership);
   };
   const Result<void> written = write_log();
   if (written) return rename_durably(directory, recovered_log(kept.node));
@@ -254,18 +188,8 @@ Result<void> begin_recovery(const LocalCopy& kept, const std::string& cluster_id
 }
 
 Result<RecoveryLosses> trust_recovered_copy(const LocalCopy& kept, const RecoveryChoices& choices) {
-  {
-    const auto log = FileLogStore::open(recovered_log(kept.node));
-    if (!log) return fail(log);
-    const auto stored = (*log)->load();
-    if (!stored) return fail(stored);
-    if (stored->membership.has_databases) return recover_databases(kept, choices, **log);
-  }
-  const Result<Index> dropped = trust_only_database(kept.node);
-  if (!dropped) return fail(dropped);
-  RecoveryLosses losses;
-  if (*dropped != 0) losses.dropped_entries.emplace(kMainName, *dropped);
-  return losses;
+  const auto log = FileLogStore::open(recovered_log(kept.node));
+  return log ? recover_databases(kept, choices, **log) : fail(log);
 }
 
 Result<Recovered> finish_recovery(const LocalCopy& kept, const std::vector<LocalCopy>& copies) {

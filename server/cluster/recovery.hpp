@@ -22,13 +22,8 @@ bool is_being_recovered(const NodeConfig& node);
 // Returns identity_mismatch, with instructions, if this is the case for one of the nodes.
 Result<void> check_none_is_being_recovered(const std::vector<NodeConfig>& nodes);
 
-// Commits the recovery. Log entries that the database lacks are carried over, unless `without_log`
-// is set or there are several databases. On failure, everything is as before. Errors: io_error,
-// disk_full, corrupt.
-Result<void> begin_recovery(const LocalCopy& kept, const std::string& cluster_id, bool without_log);
-
-// Appends entries of the former cluster to the log of the new one. Errors: io_error, disk_full.
-Result<void> copy_entries(const RescuedLog& from, FileLogStore& to);
+// Commits the recovery. On failure, everything is as before. Errors: io_error, disk_full, corrupt.
+Result<void> begin_recovery(const LocalCopy& kept, const std::string& cluster_id);
 
 // Applies the entries that the databases lack, and takes the resulting content for right. It drops
 // those that do not fit a database that another program or the disk has changed. Comes between the

@@ -7,26 +7,24 @@ namespace {
 
 // The first protocol whose entries and messages name a database.
 constexpr int kProtocolOfDatabases = 20;
-constexpr int kProtocolOfVolumes = 21;
 
 }  // namespace
 
 void ReleaseGate::follow(const Membership& membership) {
   const std::lock_guard lock(mutex_);
   is_closed_ = is_closed_ || membership.has_databases;
-  has_volumes_ = has_volumes_ || membership.has_volumes;
+  has_state_ = has_state_ || membership.has_state;
 }
 
 Result<void> ReleaseGate::admit(const PeerHello& hello) {
   const std::lock_guard lock(mutex_);
   Result<void> verdict;
-  if (is_closed_ &&
-      hello.formats.newest < (has_volumes_ ? kProtocolOfVolumes : kProtocolOfDatabases)) {
+  if (is_closed_ && hello.formats.newest < (has_state_ ? kProtocolOfState : kProtocolOfDatabases)) {
     verdict =
         fail(ErrorCode::identity_mismatch,
              "Node " + hello.node + " runs an earlier release of Quorate (protocol " +
                  std::to_string(hello.formats.newest) + "), which cannot store this cluster's " +
-                 (has_volumes_ ? "volumes" : "several databases") + ". Upgrade it.");
+                 (has_state_ ? "volumes and settings" : "several databases") + ". Upgrade it.");
   }
   if (const auto candidate = candidates_.find(hello.node); candidate != candidates_.end())
     candidate->second = verdict;

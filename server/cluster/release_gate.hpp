@@ -1,4 +1,4 @@
-// Keeps processes of earlier releases out of a cluster that has further databases or volumes: they
+// Keeps processes of earlier releases out of a cluster whose format has been upgraded: they
 // could read neither its log nor its messages. Thread-safe.
 #pragma once
 
@@ -9,6 +9,9 @@
 #include "server/peer/peer_options.hpp"
 
 namespace quorate {
+
+// The first protocol of releases that know Membership::has_state.
+inline constexpr int kProtocolOfState = 21;
 
 class ReleaseGate {
  public:
@@ -27,7 +30,7 @@ class ReleaseGate {
   // Guards all members below.
   mutable std::mutex mutex_;
   bool is_closed_ = false;
-  bool has_volumes_ = false;
+  bool has_state_ = false;
   std::map<NodeId, Result<void>> candidates_;
 };
 

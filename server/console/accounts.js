@@ -3,12 +3,13 @@ import { useState } from "./preact_hooks.js";
 import { get, passwordLogin, request } from "./api.js";
 import { inMain } from "./chosen_database.js";
 import { DatabaseRoles, tablesText } from "./database_roles.js";
-import { FormDialog, html, Loading, Note, ProblemBox, useLoaded } from "./ui.js";
+import { CopyButton, FormDialog, html, Loading, Note, ProblemBox, useLoaded } from "./ui.js";
 
 const ROLES = {
   none: "no table, except those below",
   read: "read all tables",
   write: "read and change all tables",
+  database_admin: "everything in main alone",
   admin: "everything, also users, nodes and all databases",
 };
 const RIGHTS = ["none", "read", "write"];
@@ -108,18 +109,13 @@ function TokenDialog({ users, onClose, onDone }) {
 }
 
 function NewToken({ token, onClose }) {
-  const [isCopied, setCopied] = useState(false);
-  const copy = async () => {
-    await navigator.clipboard.writeText(token.token);
-    setCopied(true);
-  };
   return html`
     <div class="message is-good" role="status">
       <strong>The token for ${token.user}</strong>
       <p>Copy it now. It is shown only once.</p>
       <p><code class="secret">${token.token}</code></p>
       <div class="actions">
-        ${navigator.clipboard && html`<button type="button" onClick=${copy}>${isCopied ? "Copied" : "Copy"}</button>`}
+        <${CopyButton} text=${token.token} />
         <button type="button" onClick=${onClose}>Done</button>
       </div>
     </div>`;
@@ -140,10 +136,24 @@ const Listing = ({ label, titles, children }) => html`
     </table>
   </div>`;
 
+const JoinTokens = ({ tokens, onRevoke }) => tokens.length > 0 && html`
+  <h2>Unused join tokens</h2>
+  <${Listing} label="Join tokens" titles=${["Id", "What it is for", "Expires"]}>
+    ${tokens.map((token) => html`
+      <tr>
+        <th scope="row">${token.id}</th><td>${token.replaces ? `replaces ${token.replaces}` : "adds a node"}</td>
+        <td>${formatTime(token.expires_ms)}</td>
+        <td class="actions">
+          <button type="button" aria-label=${`Revoke the join token ${token.id}`}
+                  onClick=${() => onRevoke(token)}>Revoke…</button>
+        </td>
+      </tr>`)}
+  <//>`;
+
 async function readAccounts(signal) {
-  const [{ users }, { tokens }, { tables }] =
+  const [{ users }, { tokens, join_tokens: joinTokens = [] }, { tables }] =
     await Promise.all([get("/v1/users", signal), get("/v1/tokens", signal), get(inMain("/v1/tables"), signal)]);
-  return { users, tokens, tables: tables.map(({ name }) => name) };
+  return { users, tokens, joinTokens, tables: tables.map(({ name }) => name) };
 }
 
 export function Accounts({ session, onLogin }) {
@@ -154,7 +164,7 @@ export function Accounts({ session, onLogin }) {
   if (problem) return html`<h1>Users</h1><${ProblemBox} problem=${problem} onRetry=${reload} />`;
   if (!value) return html`<h1>Users</h1><${Loading} what="the users" />`;
 
-  const { users, tokens, tables } = value;
+  const { users, tokens, joinTokens, tables } = value;
   const isFirst = users.length === 0;
   // Without a login, this page could not go on.
   const userDone = async ({ name, password }) => {
@@ -204,6 +214,7 @@ export function Accounts({ session, onLogin }) {
       <div class="actions">
         <button type="button" onClick=${() => setDialog({ kind: "token" })}>New token…</button>
       </div>`}
+    <${JoinTokens} tokens=${joinTokens} onRevoke=${(token) => setDialog({ kind: "revoke", token })} />
 
     ${dialog?.kind === "user" && html`
       <${UserDialog} user=${dialog.user} isFirst=${isFirst} tables=${tables} onClose=${close} onDone=${userDone} />`}
@@ -217,7 +228,8 @@ export function Accounts({ session, onLogin }) {
     ${dialog?.kind === "revoke" && html`
       <${FormDialog} title="Revoke this token?" action="Revoke token" isDangerous onClose=${close}
                      onSubmit=${(signal) => remove(`/v1/tokens/${dialog.token.id}`, signal)}>
-        <p>Whatever uses it is locked out at once.
-          It acts for ${dialog.token.user}${dialog.token.note && `, as ${dialog.token.note}`}.</p>
+        ${!dialog.token.user ? html`<p>No machine can join with it afterwards.</p>` : html`
+          <p>Whatever uses it is locked out at once.
+            It acts for ${dialog.token.user}${dialog.token.note && `, as ${dialog.token.note}`}.</p>`}
       <//>`}`;
 }

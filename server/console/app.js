@@ -10,6 +10,7 @@ import { addressIn, database, isValidDatabase, MAIN } from "./chosen_database.js
 import { Databases } from "./databases.js";
 import { History } from "./history.js";
 import { Overview } from "./overview.js";
+import { Settings } from "./settings.js";
 import { clearHistory, Sql } from "./sql.js";
 import { Tables } from "./tables.js";
 import { Webhooks } from "./webhooks.js";
@@ -22,6 +23,7 @@ const PAGES = [
   { path: "webhooks", title: "Webhooks", page: Webhooks, needs: (session) => session.isAdmin && !session.isPostgres },
   { path: "users", title: "Users", page: Accounts, needs: (session) => session.isAdmin && !session.isPostgres },
   { path: "backup", title: "Backup", page: Backup, needs: (session) => !session.isPostgres },
+  { path: "settings", title: "Config", page: Settings, needs: (session) => session.isAdmin && !session.isPostgres },
   // The switcher in the header leads there.
   { path: "databases", title: "Databases", page: Databases, needs: (session) => !session.isPostgres, isHidden: true },
 ];
@@ -64,7 +66,7 @@ async function readSession() {
 }
 
 function Login({ reason, onLogin }) {
-  const [isToken, setToken] = useState(false);
+  const [isToken, setToken] = useState(true);
   const { run, problem, isBusy } = useAction();
   const submit = (event) => {
     event.preventDefault();
@@ -79,18 +81,25 @@ function Login({ reason, onLogin }) {
     <main class="login">
       <form class="card" onSubmit=${submit}>
         <h1>Log in to Quorate</h1>
-        <fieldset class="choice">
+        <fieldset>
           <legend>Log in with</legend>
-          <label><input type="radio" name="kind" checked=${!isToken}
-                        onChange=${() => setToken(false)} /> a password</label>
-          <label><input type="radio" name="kind" checked=${isToken}
-                        onChange=${() => setToken(true)} /> a token</label>
+          <div class="way" onInput=${() => setToken(true)}>
+            <label><input type="radio" name="kind" checked=${isToken} /> a token</label>
+            <label><span class="hidden">Token</span>
+              <input name="token" class="masked" required=${isToken} autocomplete="off" autocapitalize="none"
+                     spellcheck=${false} /></label>
+            <p class="small quiet">The first admin has no password. Use the <code>QUORATE_TOKEN</code> that${" "}
+              <code>quorate cluster init</code> printed.</p>
+          </div>
+          <div class="way" onInput=${() => setToken(false)}>
+            <label><input type="radio" name="kind" checked=${!isToken} /> a password</label>
+            <label>Name
+              <input name="user" required=${!isToken} autocomplete="username" autocapitalize="none"
+                     spellcheck=${false} /></label>
+            <label>Password
+              <input name="password" type="password" required=${!isToken} autocomplete="current-password" /></label>
+          </div>
         </fieldset>
-        ${isToken ? html`
-          <label>Token<input name="token" type="password" required autocomplete="off" /></label>` : html`
-          <label>Name
-            <input name="user" required autocomplete="username" autocapitalize="none" spellcheck=${false} /></label>
-          <label>Password<input name="password" type="password" required autocomplete="current-password" /></label>`}
         <${ProblemBox} problem=${problem ?? reason} />
         <p class="small quiet">The login is kept until you close this tab.</p>
         <div class="actions">
@@ -185,6 +194,7 @@ const Console = () => (isValidDatabase ? html`<${App} />` : html`
   <main><${Note}>No database can have the name in this address.${" "}
     <a href=${addressIn(MAIN, "databases")}>Choose a database</a><//></main>`);
 
+document.body.replaceChildren();
 render(isBrowserExact ? html`<${Console} />` : html`
   <main><${Note}>This browser is too old for the console. Use Chrome 114, Firefox 135, Safari 18.4 or
     later.<//></main>`,

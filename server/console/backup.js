@@ -1,7 +1,12 @@
-// The database as a file, and back.
+// The continuous backup; and the database as a file, and back.
 import { useState } from "./preact_hooks.js";
 import { get, request, saveAs, send } from "./api.js";
+import { BackupState } from "./backup_state.js";
+import { BackupTimeline } from "./backup_timeline.js";
 import { database, inDatabase, MAIN } from "./chosen_database.js";
+import { useLeaderList } from "./leader_list.js";
+import { OwnerWarning, readChosenOwnership } from "./owner.js";
+import { SettingFindings } from "./settings.js";
 import { FormDialog, html, plural, ProblemBox, useAction, useLoaded } from "./ui.js";
 import { formatBytes } from "./values.js";
 
@@ -33,16 +38,17 @@ function Download({ session }) {
         ${isBusy && html`<button type="button" onClick=${stop}>Stop</button><span role="status">Downloading…</span>`}
       </div>
       <${ProblemBox} problem=${problem} />
-      <p class="quiet">A server with <code>--backup-to</code> can restore any point in time. To do so, run${" "}
+      <p class="quiet">For a file of an earlier point in the continuous backup, run${" "}
         <code>quorate restore --from … --database ${database} --to TIME --db restored.db</code>.</p>
     </section>`;
 }
 
-function Restore() {
+function Restore({ session }) {
   const [file, setFile] = useState(null);
   const [isAsking, setAsking] = useState(false);
   const [done, setDone] = useState(null);
   const { value, reload } = useLoaded((signal) => get("/v1/tables", signal), []);
+  const ownership = useLoaded((signal) => readChosenOwnership(session, signal), [isAsking]).value;
   const restore = async (signal) => {
     const headers = { "Content-Type": "application/octet-stream" };
     setDone(await request("POST", "/v1/restore", { body: file, headers, signal }));
@@ -63,6 +69,7 @@ function Restore() {
     ${isAsking && html`
       <${FormDialog} title=${`Replace everything in ${database}?`} action="Replace everything" isDangerous
                      phrase="replace" onSubmit=${restore} onClose=${() => setAsking(false)}>
+        <${OwnerWarning} ownership=${ownership} />
         <p>${nameTables(value.tables)}</p>
         <p>They are replaced with ${file.name} (${formatBytes(file.size)}). Users and tokens stay.</p>
         <p>${database === MAIN ? "All nodes stop serving for about a second." : "The other databases keep serving."}</p>
@@ -70,7 +77,19 @@ function Restore() {
       <//>`}`;
 }
 
+function Continuous({ session }) {
+  const { list, isStale } = useLeaderList("/v1/cluster");
+  const { backup, settings } = list ?? session.cluster;
+  // A user who has only some databases is not told the state, but may read the commits.
+  return html`
+    ${isStale && html`<p class="quiet" role="status">The server does not respond, so this state is out of date.</p>`}
+    ${settings?.backups_paused && html`<${SettingFindings} status=${settings} />`}
+    ${backup && html`<${BackupState} backup=${backup} name=${database} isPaused=${settings?.backups_paused} />`}
+    ${session.isDatabaseAdmin && html`<${BackupTimeline} isAdmin=${session.isAdmin} />`}`;
+}
+
 export const Backup = ({ session }) => html`
   <h1>Backup</h1>
+  <${Continuous} session=${session} />
   <${Download} session=${session} />
-  ${session.isDatabaseAdmin ? html`<${Restore} />` : html`<p class="quiet">Only an admin can restore.</p>`}`;
+  ${session.isDatabaseAdmin ? html`<${Restore} session=${session} />` : html`<p class="quiet">Only an admin can restore.</p>`}`;

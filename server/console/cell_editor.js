@@ -3,6 +3,7 @@ import { useLayoutEffect, useRef, useState } from "./preact_hooks.js";
 import { Problem, write } from "./api.js";
 import { fieldOf, readField } from "./field_values.js";
 import { FieldInput } from "./fields.js";
+import { isRowConflict } from "./owner.js";
 import { readRowIfThere } from "./row_editor.js";
 import { RowPicker } from "./row_picker.js";
 import { html, useAction } from "./ui.js";
@@ -60,7 +61,7 @@ export function CellEditor({ path, row, column, isPostgres, onClose, onLeave, on
         await write("PATCH", path, { json: { [name]: value }, headers: { "If-Match": read.version ?? "*" }, signal });
         return;
       } catch (error) {
-        if (/** @type {{code?: string}} */ (error).code !== "precondition_failed") throw error;
+        if (!isRowConflict(error)) throw error;
         read = await readRowIfThere(path, signal);
       }
     }

@@ -5,7 +5,7 @@ export const MAIN = "main";
 // For the attribute `pattern`. A browser would resolve "." and ".." in a path.
 export const NAME_PATTERN = "(?!\\.\\.?$)[A-Za-z0-9_.\\-]{1,128}";
 
-const ROUTE_OF_CLUSTER = /^\/v1\/(?:cluster(?!\/verify)|databases|mounts|tokens|users|volumes)/;
+const ROUTE_OF_CLUSTER = /^\/v1\/(?:cluster(?!\/verify)|databases|mounts|settings|tokens|users|volumes)/;
 
 export const database = new URLSearchParams(location.search).get("db") || MAIN;
 export const isValidDatabase = new RegExp(`^${NAME_PATTERN}$`).test(database);

@@ -1,14 +1,20 @@
 // The page that finds a database and switches to it, and on which an admin creates, forks and deletes them.
 import { useState } from "./preact_hooks.js";
 import { get, pause, request } from "./api.js";
+import { Restorability } from "./backup_state.js";
 import { addressIn, database as chosen, MAIN, NAME_PATTERN } from "./chosen_database.js";
+import { useLeaderList } from "./leader_list.js";
+import { Owner, OwnerWarning, readOwnership, useOwnerships } from "./owner.js";
 import { FormDialog, html, Loading, Note, ProblemBox, useLoaded } from "./ui.js";
 import { formatBytes } from "./values.js";
 
 /**
+ * @import { Backup } from "./backup_state.js"
+ * @import { Ownership } from "./owner.js"
  * @import { Session } from "./schema.js"
  * @typedef {{name: string, bytes: number, max_bytes: number | null, created_at: string | null,
- *            is_volume?: boolean}} Database
+ *            disk_bytes?: number, is_volume?: boolean}} Database
+ * @typedef {{message: string, name?: string}} Outcome
  * @typedef {{databases: Database[], next: string | null}} DatabasePage
  * @typedef {{kind: "create" | "fork" | "delete", database?: Database}} Change
  */
@@ -24,7 +30,7 @@ const pathOf = (name) => `/v1/databases/${encodeURIComponent(name)}`;
 
 /** @type {(limit: number, after: string, signal: AbortSignal) => Promise<DatabasePage>} */
 const readPage = (limit, after, signal) =>
-  get(`/v1/databases?${new URLSearchParams({ limit: String(limit), ...(after && { after }) })}`, signal);
+  get(`/v1/databases?${new URLSearchParams({ limit: String(limit), disk: "true", ...(after && { after }) })}`, signal);
 
 /**
  * The server only lists by name, so this reads on until it has a page of names that contain the text.
@@ -46,10 +52,11 @@ async function search(text, after, signal) {
 }
 
 /**
- * Creates an empty database, or a fork of `source`.
- * @param {{source?: Database, onDone: (text: string, name: string) => void, onClose: () => void}} properties
+ * Creates an empty database, or a fork of `source`, as of `point` at first.
+ * @param {{source?: {name: string, bytes?: number}, point?: string, onDone: (outcome: Outcome) => void,
+ *          onClose: () => void}} properties
  */
-function CreateDialog({ source, onDone, onClose }) {
+export function CreateDialog({ source, point, onDone, onClose }) {
   /** @type {(signal: AbortSignal, fields: FormData) => Promise<void>} */
   const create = async (signal, fields) => {
     const [name, at, limit] = ["name", "at", "limit"].map((field) => String(fields.get(field) ?? "").trim());
@@ -59,53 +66,72 @@ function CreateDialog({ source, onDone, onClose }) {
       max_bytes: limit ? Number(limit) * MIB : undefined,
     };
     await request("PUT", pathOf(name), { json, signal, headers: {} });
-    onDone(`Created ${name}.`, name);
+    onDone({ message: `Created ${name}.`, name });
   };
   return html`
     <${FormDialog} title=${source ? `Fork ${source.name}` : "New database"} action=${source ? "Fork" : "Create"}
                    onSubmit=${create} onClose=${onClose}>
-      ${source && html`<p>Copies ${formatBytes(source.bytes)} to every node. ${source.name} keeps serving.</p>`}
+      ${source && html`
+        <p>Copies ${source.bytes ? formatBytes(source.bytes) : "that state"} to every node. ${source.name} keeps serving.</p>`}
       <label>Name
         <input name="name" required pattern=${NAME_PATTERN} maxlength="128" autocomplete="off" autocapitalize="none"
                spellcheck=${false} title="Letters, digits, '.', '_' and '-'" /></label>
       ${source && html`
         <label>As of a time or an index, from the backup (empty: now)
-          <input name="at" placeholder="2026-05-01T12:30:00Z" autocomplete="off" spellcheck=${false} /></label>`}
+          <input name="at" defaultValue=${point} placeholder="2026-05-01T12:30:00Z" autocomplete="off"
+                 spellcheck=${false} /></label>`}
       <label>Size limit in MiB (empty: none)<input name="limit" type="number" min="1" max="1000000000" /></label>
       <p class="small quiet">Only admins can use it, until you give users a role in it.</p>
     <//>`;
 }
 
-/** @param {{database: Database, onDone: (text: string) => void, onClose: () => void}} properties */
-function DeleteDialog({ database: { name, bytes }, onDone, onClose }) {
+/** @param {{database: Database, onDone: (outcome: Outcome) => void, onClose: () => void}} properties */
+function DeleteDialog({ database, onDone, onClose }) {
+  const { name, bytes, is_volume } = database;
+  const ownership = useLoaded((/** @type {AbortSignal} */ signal) => readOwnership(database, signal), []).value;
   const remove = async (/** @type {AbortSignal} */ signal) => {
     await request("DELETE", pathOf(name), { signal, headers: {} });
     if (name === chosen) location.assign(addressIn(MAIN, "databases"));
-    onDone(`Deleted ${name}.`);
+    onDone({ message: `Deleted ${name}.` });
   };
   return html`
     <${FormDialog} title=${`Delete ${name}?`} action="Delete database" isDangerous phrase=${name}
-                   onSubmit=${remove} onClose=${onClose}>
-      <p>This deletes all its tables, ${formatBytes(bytes)}, on every node. Its backups stay until they expire.</p>
+                   isReady=${ownership !== null} onSubmit=${remove} onClose=${onClose}>
+      ${ownership ? html`<${OwnerWarning} ownership=${ownership} />` : html`<${Loading} what="its owner" />`}
+      <p>This deletes all its ${is_volume ? "files" : "tables"}, ${formatBytes(bytes)}, on every node and in every mount.
+        Its backups stay until they expire.</p>
     <//>`;
 }
 
-/** @param {{database: Database, onChange: false | ((change: Change) => void)}} properties */
-function Line({ database, onChange }) {
-  const { name, bytes, max_bytes, created_at } = database;
+/** @param {Outcome} properties */
+export const Done = ({ message, name }) => html`
+  <div class="message is-good" role="status">
+    ${message} ${name && html`<a href=${addressIn(name, "tables")}>Open it</a>`}
+  </div>`;
+
+/**
+ * @param {{database: Database, ownership?: Ownership, backup?: Backup,
+ *          onChange: false | ((change: Change) => void)}} properties
+ */
+function Line({ database, ownership, backup, onChange }) {
+  const { name, bytes, disk_bytes, max_bytes, created_at } = database;
+  const kind = database.is_volume ? "volume" : ownership?.place && "mounted";
   const created = created_at && new Date(created_at).toLocaleString("en", { dateStyle: "medium", timeStyle: "short" });
   return html`
     <tr>
       <th scope="row">
         <a href=${addressIn(name, "tables")}>${name}</a>${" "}
-        ${database.is_volume && html`<span class="badge">volume</span>${" "}`}
+        ${kind && html`<span class="badge">${kind}</span>${" "}`}
         ${name === chosen && html`<span class="badge">current</span>`}
       </th>
+      ${onChange && html`<td><${Owner} ownership=${ownership} /></td>`}
       <td class="is-number">${formatBytes(bytes)}</td>
       <td class="is-number">${max_bytes === null ? "" : formatBytes(max_bytes)}</td>
+      <td class="is-number">${disk_bytes ? formatBytes(disk_bytes) : ""}</td>
+      ${backup && html`<td><${Restorability} backup=${backup} name=${name} /></td>`}
       <td>${created}</td>
       ${onChange && html`
-        <td class="actions">
+        <td class="edit">
           <button type="button" aria-label=${`Fork ${name}`}
                   onClick=${() => onChange({ kind: "fork", database })}>Fork…</button>
           ${name !== MAIN && html`
@@ -115,22 +141,29 @@ function Line({ database, onChange }) {
     </tr>`;
 }
 
-/** @param {{databases: Database[], onChange: false | ((change: Change) => void)}} properties */
-const Listing = ({ databases, onChange }) => html`
-  <div class="scroll" role="region" aria-label="Databases" tabindex="0">
-    <table>
-      <thead>
-        <tr>
-          <th scope="col">Name</th><th scope="col" class="is-number">Size</th>
-          <th scope="col" class="is-number">Limit</th><th scope="col">Created</th>
-          ${onChange && html`<th scope="col"><span class="hidden">Actions</span></th>`}
-        </tr>
-      </thead>
-      <tbody>
-        ${databases.map((each) => html`<${Line} key=${each.name} database=${each} onChange=${onChange} />`)}
-      </tbody>
-    </table>
-  </div>`;
+/** @param {{session: Session, databases: Database[], onChange: false | ((change: Change) => void)}} properties */
+function Listing({ session, databases, onChange }) {
+  const ownerships = useOwnerships(session.isAdmin ? databases : null);
+  const { backup } = useLeaderList("/v1/cluster").list ?? session.cluster;
+  return html`
+    <div class="scroll databases" role="region" aria-label="Databases" tabindex="0">
+      <table>
+        <thead>
+          <tr>
+            <th scope="col">Name</th>${onChange && html`<th scope="col">Owner</th>`}
+            ${["Size", "Limit", "On disk"].map((title) => html`<th scope="col" class="is-number">${title}</th>`)}
+            ${backup && html`<th scope="col">Backup</th>`}<th scope="col">Created</th>
+            ${onChange && html`<th scope="col"><span class="hidden">Actions</span></th>`}
+          </tr>
+        </thead>
+        <tbody>
+          ${databases.map((each) => html`
+            <${Line} key=${each.name} database=${each} ownership=${ownerships.get(each.name)} backup=${backup}
+                     onChange=${onChange} />`)}
+        </tbody>
+      </table>
+    </div>`;
+}
 
 /** @param {{session: Session}} properties */
 export function Databases({ session }) {
@@ -144,9 +177,8 @@ export function Databases({ session }) {
       text.trim() ? search(text.trim(), after, signal) : readPage(PAGE_DATABASES, after, signal),
     [text, after],
   );
-  /** @type {(message: string, name?: string) => void} */
-  const onDone = (message, name) => {
-    setDone({ message, name });
+  const onDone = (/** @type {Outcome} */ outcome) => {
+    setDone(outcome);
     reload();
   };
   const dialog = { onDone, onClose: () => setChange(null) };
@@ -161,14 +193,11 @@ export function Databases({ session }) {
         <button type="button" class="is-main" onClick=${() => setChange({ kind: "create" })}>New database…</button>`}
       ${isLoading && html`<${Loading} what="the databases" />`}
     </div>
-    ${done && html`
-      <div class="message is-good" role="status">
-        ${done.message} ${done.name && html`<a href=${addressIn(done.name, "tables")}>Open it</a>`}
-      </div>`}
+    ${done && html`<${Done} ...${done} />`}
     <${ProblemBox} problem=${problem} onRetry=${reload} />
     ${value?.databases.length === 0 && html`<${Note}>No databases found.<//>`}
     ${value?.databases.length > 0 && html`
-      <${Listing} databases=${value.databases} onChange=${session.isAdmin && setChange} />`}
+      <${Listing} session=${session} databases=${value.databases} onChange=${session.isAdmin && setChange} />`}
     ${(starts.length > 1 || value?.next) && html`
       <div class="actions">
         <button type="button" disabled=${starts.length === 1}

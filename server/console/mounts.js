@@ -1,5 +1,6 @@
 // The mounts, their lag and their write locks, from GET /v1/mounts.
 import { timeText, useLeaderList } from "./leader_list.js";
+import { placeOf } from "./owner.js";
 import { html } from "./ui.js";
 
 const MOST_ROWS = 200;
@@ -8,9 +9,6 @@ const MOST_ROWS = 200;
  * @typedef {{ id: string, user: string | null, host: string, directory: string, mode: string, databases: number,
  *             lag_ms: number, locks: string[], is_silent: boolean, silent_ms: number }} Mount
  */
-
-/** @param {Mount} mount */
-const placeOf = (mount) => `${mount.host}:${mount.directory}`;
 
 /** @param {{ mount: Mount }} props */
 function MountRow({ mount }) {

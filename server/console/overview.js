@@ -1,9 +1,11 @@
 // The nodes and their health, and what an admin can change about them.
 import { useEffect, useState } from "./preact_hooks.js";
+import { AddNode } from "./add_node.js";
 import { get, request, send } from "./api.js";
 import { BackupState } from "./backup_state.js";
 import { database } from "./chosen_database.js";
 import { Mounts } from "./mounts.js";
+import { SettingFindings } from "./settings.js";
 import { Volumes } from "./volumes.js";
 import { FormDialog, html, Loading, Note, plural, ProblemBox } from "./ui.js";
 import { formatBytes } from "./values.js";
@@ -132,7 +134,7 @@ function ChangeDialog({ change, cluster, onClose, onReport }) {
                    onClose=${onClose}
                    onSubmit=${(signal) => request("DELETE", `/v1/cluster/nodes/${node}`, { signal })}>
       <p>${node} no longer gets writes and no longer votes. ${plural(cluster.nodes.length - 1, "node")} will remain.</p>
-      <p>To let it join again, stop its process, delete its files and start it with <code>--join</code>.</p>
+      <p>To let it join again, stop its process, delete its files, and add it as a new node.</p>
     <//>`;
   if (kind === "mode") {
     const mode = cluster.mode === "quorum" ? "dual_write" : "quorum";
@@ -143,14 +145,7 @@ function ChangeDialog({ change, cluster, onClose, onReport }) {
         <p>This holds for all clients, from the next write on.</p>
       <//>`;
   }
-  if (kind === "add") return html`
-    <${FormDialog} title="Add a node" action="Add node" onClose=${onClose} onSubmit=${(signal, fields) =>
-      request("POST", "/v1/cluster/nodes", { json: { node: fields.get("node"), peer: fields.get("peer") }, signal })}>
-      <p>Start its process first, with <code>--node-id</code> and <code>--peer-listen</code>.</p>
-      <p>It votes once it has caught up.</p>
-      <label>Node id<input name="node" required placeholder="n4" autocomplete="off" /></label>
-      <label>Peer address<input name="peer" required placeholder="10.0.0.4:7001" autocomplete="off" /></label>
-    <//>`;
+  if (kind === "add") return html`<${AddNode} nodes=${cluster.nodes} onClose=${onClose} />`;
   return html`
     <${FormDialog} title="Compare all copies?" action="Compare" onClose=${onClose} onSubmit=${async (signal) => {
       onReport(await request("POST", "/v1/cluster/verify", { json: { timeout_ms: 120_000 }, signal }));
@@ -185,7 +180,8 @@ export function Overview({ session }) {
         <${Fact} name="Log entries per second">
           ${writes === null ? "…" : Math.max(0, Math.round(writes)).toLocaleString("en")}<//>`}
     </dl>
-    ${cluster.backup && html`<${BackupState} backup=${cluster.backup} />`}
+    ${cluster.backup && html`<${BackupState} backup=${cluster.backup} isPaused=${cluster.settings?.backups_paused} />`}
+    <${SettingFindings} status=${cluster.settings} />
     <ul class="nodes">
       ${cluster.nodes.map((node) => html`
         <${NodeCard} key=${node.id} node=${node} logBytes=${logBytes[node.id]} canChange=${canChange}

@@ -5,6 +5,7 @@ import { Problem, send, write } from "./api.js";
 import { Consequences, useConsequences } from "./consequences.js";
 import { fieldOf, readField } from "./field_values.js";
 import { Fields } from "./fields.js";
+import { isRowConflict } from "./owner.js";
 import { withKeysOf } from "./row_query.js";
 import { RowVersions } from "./row_versions.js";
 import { addressOfRows, isChangeable, referencesTo, writableColumns } from "./schema.js";
@@ -133,7 +134,7 @@ function ExistingRow({ session, table, tables, path, label, read, hasVersions, o
       await write(method, path, { ...options, headers: { "If-Match": seen } });
       onChanged();
     } catch (problem) {
-      if (problem.code !== "precondition_failed" && problem.code !== "not_found") throw problem;
+      if (!isRowConflict(problem) && problem.code !== "not_found") throw problem;
       const theirs = await readRowIfThere(path, options.signal);
       onChanged();
       setConflict({ mine, theirs });

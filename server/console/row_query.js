@@ -19,7 +19,7 @@ const columnsOf = (table) =>
   [...visibleColumns(table), ...keyColumns(table).map((/** @type {string} */ name) => ({ name, type: "INTEGER" }))];
 
 /**
- * The value that the rows API reads from this text (docs/guides/rows.md, "Values in URLs").
+ * The value that the rows API reads from this text (docs/reference/rows.md, "Values in URLs").
  * @type {(text: string, type: string) => unknown}
  */
 function filterValue(text, type) {

@@ -7,6 +7,7 @@ import { Filters } from "./filters.js";
 import { hasHistory, readSettings, TableHistory } from "./history_settings.js";
 import { changesOfTable, LiveMark, Unreachable, useLive, useRefreshed } from "./live.js";
 import { NewTable } from "./new_table.js";
+import { readChosenOwnership, ReadOnlyNote, refusesWrites } from "./owner.js";
 import { readRow, RowEditor } from "./row_editor.js";
 import { RowGrid } from "./row_grid.js";
 import { matching, selectRows } from "./row_query.js";
@@ -133,9 +134,10 @@ function FirstRows({ session, table }) {
 
 // --- the page ---
 
-function Table({ session, table, tables, options, onImport, onRedefined, onAltered }) {
+function Table({ session, table, tables, options, isReadOnly, onImport, onRedefined, onAltered }) {
   const view = options.get("view") ?? "rows";
-  const rights = useLoaded((signal) => readRights(session, table, signal), []).value;
+  const granted = useLoaded((signal) => readRights(session, table, signal), []).value;
+  const rights = isReadOnly ? { canWrite: false } : granted;
   const canHaveHistory = !session.isPostgres && table.kind === "table";
   const history = useLoaded(async (signal) => (canHaveHistory ? readSettings(signal) : null), []);
   const change = (name, values) => {
@@ -158,7 +160,7 @@ function Table({ session, table, tables, options, onImport, onRedefined, onAlter
         ${tab("rows", "Rows")}${tab("columns", "Columns")}${table.kind === "table" && tab("indexes", "Indexes")}
       </div>
       <div class="actions">
-        ${history.value && html`
+        ${history.value && !isReadOnly && html`
           <${TableHistory} table=${table.name} settings=${history.value} canChange=${session.isDatabaseAdmin}
                            onChanged=${history.reload} />`}
         ${rights?.canWrite && table.kind === "table" && html`
@@ -180,6 +182,8 @@ function Table({ session, table, tables, options, onImport, onRedefined, onAlter
 
 export function Tables({ session, address }) {
   const { value, problem, isLoading, reload } = useLoaded((signal) => get("/v1/tables", signal), [address.name]);
+  const ownership = useLoaded((signal) => readChosenOwnership(session, signal), [address.name]).value;
+  const isReadOnly = refusesWrites(ownership);
   const [dialog, setDialog] = useState(null);
   // Counts what the dialogs have changed, so that the table is read again.
   const [changes, setChanges] = useState(0);
@@ -199,11 +203,12 @@ export function Tables({ session, address }) {
   const missing = isLoading ? "Loading…" : `There is no table "${address.name}", or you may not read it.`;
   const advice = tables.length > 0 ? "Choose a table to see its rows." : "There are no tables yet.";
   return html`
+    <${ReadOnlyNote} ownership=${ownership} />
     <div class=${`split ${table ? "has-choice" : ""}`}>
       <nav class="list" aria-label="Tables">
         <div class="actions">
-          <button type="button" onClick=${() => setDialog({ kind: "new" })}>New table…</button>
-          <button type="button" onClick=${() => setDialog({ kind: "import" })}>Import CSV…</button>
+          <button type="button" disabled=${isReadOnly} onClick=${() => setDialog({ kind: "new" })}>New table…</button>
+          <button type="button" disabled=${isReadOnly} onClick=${() => setDialog({ kind: "import" })}>Import CSV…</button>
         </div>
         <ul>
           ${tables.map(({ name, kind }) => html`
@@ -217,7 +222,7 @@ export function Tables({ session, address }) {
         ${table ? html`
           <a class="back" href="#/tables">← All tables</a>
           <${Table} key=${`${changes} ${table.name}`} session=${session} table=${table} tables=${tables}
-                    options=${address.options} onRedefined=${reload} onAltered=${showAltered}
+                    options=${address.options} isReadOnly=${isReadOnly} onRedefined=${reload} onAltered=${showAltered}
                     onImport=${() => setDialog({ kind: "import", into: table.name })} />`
         : html`
           <h1>Tables</h1>

@@ -80,6 +80,13 @@ export const Note = ({ children }) => html`<div class="message">${children}</div
 
 export const Loading = ({ what }) => html`<p class="quiet" role="status">Loading ${what}…</p>`;
 
+// Pages without HTTPS have no clipboard.
+export function CopyButton({ text }) {
+  const [copied, setCopied] = useState(null);
+  const copy = () => navigator.clipboard.writeText(text).then(() => setCopied(text));
+  return navigator.clipboard && html`<button type="button" onClick=${copy}>${copied === text ? "Copied" : "Copy"}</button>`;
+}
+
 // --- dialogs ---
 
 // A form in a dialog. `onSubmit(signal, fields)` does the work, with the fields as FormData. If it throws a problem,

@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "core/util/error_reason.hpp"
 #include "server/health/cluster_verdicts.hpp"
 #include "server/http/await_result.hpp"
 
@@ -12,8 +13,9 @@ namespace {
 
 constexpr std::chrono::seconds kHealthTime{1};
 
-HealthReason reason_of_unreadiness(ErrorCode code) {
-  switch (code) {
+HealthReason reason_of_unreadiness(const Error& error) {
+  if (error.reason == ErrorReason::database_not_open) return HealthReason::node_unavailable;
+  switch (error.code) {
     case ErrorCode::shutting_down: return HealthReason::stopping;
     case ErrorCode::no_leader: return HealthReason::no_leader;
     case ErrorCode::not_supported: return HealthReason::upgrading;
@@ -26,7 +28,7 @@ boost::asio::awaitable<Verdict> judge_reads_until(JudgedProcess process, Deadlin
   if (process.draining)
     co_return Verdict{.reason = HealthReason::stopping, .detail = "This server is shutting down."};
   if (const Result<void> ready = process.cluster.check_ready(); !ready) {
-    co_return Verdict{.reason = reason_of_unreadiness(ready.error().code),
+    co_return Verdict{.reason = reason_of_unreadiness(ready.error()),
                       .detail = ready.error().message};
   }
   auto start = [&process, deadline](Database::Callback<QueryResponse> done) {

@@ -10,17 +10,20 @@ Result<std::string> history_identity(const DatabaseAccess& access) {
   const std::string cluster_id = access.cluster.known_cluster_id();
   if (cluster_id.empty())
     return fail(ErrorCode::node_unavailable, "No node is running here yet. Retry shortly.");
-  return access.id == kMainDatabase ? cluster_id : identity_of_database(cluster_id, access.id);
+  return identity_of_database(cluster_id, access.id);
 }
 
 Result<std::string> feed_mark(const DatabaseAccess& access) {
   const Result<std::string> identity = history_identity(access);
   if (!identity) return fail(identity);
-  return access.id == kMainDatabase ? mark_of_cluster(*identity) : mark_of_database(*identity);
+  const Result<std::string> own = list_mark(access);
+  return own && own->empty() ? mark_of_cluster(*identity) : own;
 }
 
 Result<std::string> list_mark(const DatabaseAccess& access) {
-  return access.id == kMainDatabase ? std::string() : feed_mark(access);
+  if (access.id == kMainDatabase) return std::string();
+  const Result<std::string> identity = history_identity(access);
+  return identity ? mark_of_database(*identity) : identity;
 }
 
 Result<void> check_list_mark(std::string_view given, std::string_view own, std::string_view name) {

@@ -20,21 +20,20 @@ constexpr std::int64_t kMaxKeepSeconds = 100L * 366 * 24 * 3'600;
 constexpr std::int64_t kLeastKeepBytes = 1024;
 
 // The members of a request. Those that it leaves out stay as they are.
-struct SettingsChange {
+struct HistoryChange {
   std::optional<std::vector<std::string>> tables;
   std::optional<bool> all_tables;
   std::optional<std::int64_t> keep_seconds;
   std::optional<std::int64_t> keep_bytes;
 };
 
-Result<SettingsChange> decode_settings_change(const JsonLimits& json_limits,
-                                              std::string_view text) {
+Result<HistoryChange> decode_settings_change(const JsonLimits& json_limits, std::string_view text) {
   Result<JsonValue> body = read_json(text, json_limits);
   if (!body) return fail(body);
   const JsonPointer root;
   const Result<JsonValue::Object*> object = expect_object(root, *body);
   if (!object) return fail(object);
-  SettingsChange change;
+  HistoryChange change;
   std::optional<Error> error;
   for (auto& [name, value] : **object) {
     const JsonPointer place = root.at(name);
@@ -58,7 +57,7 @@ Result<SettingsChange> decode_settings_change(const JsonLimits& json_limits,
   return change;
 }
 
-HistorySettings with_change(HistorySettings settings, const SettingsChange& change) {
+HistorySettings with_change(HistorySettings settings, const HistoryChange& change) {
   if (change.all_tables == true) {
     settings.all_since = 0;
   } else if (change.tables || (change.all_tables && settings.all_since)) {
@@ -104,7 +103,7 @@ HandlerResult get_history(const ServedDatabase& served, const HttpRequest& reque
 
 HandlerResult put_history(const ServedDatabase& served, const HttpRequest& request) {
   if (auto known = check_query_parameters(request, {}); !known) co_return fail(known);
-  const Result<SettingsChange> change = decode_settings_change(served.limits.json, request.body);
+  const Result<HistoryChange> change = decode_settings_change(served.limits.json, request.body);
   if (!change) co_return fail(change);
   if (auto supported = check_history_engine(served.access.dialect); !supported)
     co_return fail(supported);

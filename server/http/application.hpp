@@ -48,6 +48,9 @@ class Application {
   // request may have.
   virtual BodyPlan route(HttpRequest& request) const = 0;
 
+  // Returns whose share of memory and threads a large body takes. Only the header has been read.
+  virtual Tenant tenant_of(const HttpRequest& /*request*/) const { return kNoTenant; }
+
   // Handles a request that is complete, or whose body is an upload. Never throws. The request must
   // outlive the coroutine.
   virtual boost::asio::awaitable<HttpResponse> handle(HttpRequest& request) const = 0;

@@ -81,6 +81,9 @@ struct HttpRequest {
   std::int64_t certificate_expires_s = 0;
   // The DatabaseId of `database`, by which logins are checked.
   std::uint64_t database_id = 0;
+  // Where the application says for whom the connection works until its next request (FairLoop). May
+  // be null. clear() keeps it.
+  std::atomic<Tenant>* tenant = nullptr;
   // Whether the client has a role in some databases only, and none in the cluster. Set with
   // `context.user`.
   bool is_of_tenant = false;

@@ -25,9 +25,6 @@ using asio::ip::tcp;
 
 namespace {
 
-// Number of connections above the limit that get a 503 response. Any further ones are closed
-// without a response.
-constexpr std::size_t kRefusalsAtOnce = 100;
 constexpr int kBacklog = 4096;
 // Pause after a failed accept. The usual cause is that no file descriptors are left.
 constexpr std::chrono::milliseconds kAcceptPause{100};
@@ -51,9 +48,11 @@ struct HttpServer::Impl {
       : options(given_options),
         context{.application = application,
                 .options = options,
+                .connections = connections,
                 .tls = std::move(tls),
                 .body_budget = MemoryBudget(options.limits.body_memory_bytes)},
-        loops(std::max<std::size_t>(1, options.io_threads / kThreadsOfLoop)),
+        connections(options.limits.connections),
+        loops(make_loops(options.io_threads)),
         acceptor_strand(asio::make_strand(loops.front().io)),
         acceptor(acceptor_strand, resolve(loops.front().io, options)) {
     acceptor.listen(kBacklog);
@@ -61,14 +60,24 @@ struct HttpServer::Impl {
 
   // Threads that wait for events together, and share the connections on which they happen.
   struct Loop {
+    explicit Loop(std::size_t usual_threads) : fair(usual_threads) {}
+
     // There may be more threads, see supervise().
-    asio::io_context io{kThreadsOfLoop};
+    FairLoop fair;
+    asio::io_context& io = fair.io();
     asio::executor_work_guard<asio::io_context::executor_type> work{io.get_executor()};
   };
 
+  static std::deque<Loop> make_loops(std::size_t all_threads) {
+    const std::size_t count = std::max<std::size_t>(1, all_threads / kThreadsOfLoop);
+    std::deque<Loop> made;
+    while (made.size() < count) made.emplace_back(std::max<std::size_t>(2, all_threads / count));
+    return made;
+  }
+
   asio::awaitable<void> accept_connections();
   asio::awaitable<void> run_session(std::shared_ptr<Session> session, bool is_refused);
-  void open_session(ConnectionSocket socket);
+  void open_session(ConnectionSocket socket, std::shared_ptr<FairLoop::Seat> seat);
   void add_thread(Loop& loop) {
     threads.emplace_back([&loop] { loop.io.run(); });
   }
@@ -108,11 +117,11 @@ void HttpServer::Impl::supervise(const std::stop_token& stop) {
 asio::awaitable<void> HttpServer::Impl::accept_connections() {
   asio::steady_timer pause(acceptor_strand);
   for (std::size_t next = 0; !context.stopping; ++next) {
-    asio::io_context& io = loops[next % loops.size()].io;
-    ConnectionSocket socket(asio::make_strand(io));
+    std::shared_ptr<FairLoop::Seat> seat = loops[next % loops.size()].fair.take_seat();
+    ConnectionSocket socket(asio::make_strand(SeatExecutor<>(seat.get())));
     const auto [code] = co_await acceptor.async_accept(socket, kNoThrow);
     if (!code) {
-      open_session(std::move(socket));
+      open_session(std::move(socket), std::move(seat));
       continue;
     }
     if (context.stopping) co_return;
@@ -122,15 +131,12 @@ asio::awaitable<void> HttpServer::Impl::accept_connections() {
   }
 }
 
-void HttpServer::Impl::open_session(ConnectionSocket socket) {
+void HttpServer::Impl::open_session(ConnectionSocket socket, std::shared_ptr<FairLoop::Seat> seat) {
   const ConnectionStrand strand = socket.get_executor();
-  auto session = std::make_shared<Session>(std::move(socket), context);
-  const std::size_t count = connections.add(session);
-  const bool is_refused = count > options.limits.connections && !connections.make_room(session);
-  if (is_refused && count > options.limits.connections + kRefusalsAtOnce) {
-    connections.remove(session);
-    return;
-  }
+  auto session = std::make_shared<Session>(std::move(socket), std::move(seat), context);
+  const ConnectionRegistry::Admission admission = connections.add(session);
+  if (admission == ConnectionRegistry::Admission::close) return;
+  const bool is_refused = admission == ConnectionRegistry::Admission::refuse;
   asio::co_spawn(strand, run_session(std::move(session), is_refused), asio::detached);
 }
 

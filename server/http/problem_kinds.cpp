@@ -102,7 +102,7 @@ constexpr auto kKinds = std::to_array<ProblemKind>({
      "Read the row again, decide what to do, and send the change with the new version. With "
      "the status 409, see /problems/database_exists."},
     {"version_column_missing", 422, "No version column",
-     "Only servers up to release 0.2 send this: they change a row only if its table has a column "
+     "Only outdated servers send this: they change a row only if its table has a column "
      "`version`. Upgrade the server, or change the rows with SQL: POST /v1/transactions."},
     {"not_a_table", 422, "Not a table with addressable rows",
      "This is a view or a virtual table, or its rows have neither a primary key nor a row id. Use "
@@ -168,7 +168,8 @@ const auto& reason_kinds() {
        "Another database has this name. Nothing was changed. Choose another name, or delete that "
        "database first. To make a retry succeed, send an Idempotency-Key with each attempt."},
       {to_string(ErrorReason::database_full), 413, "Database is full",
-       "The write would make the database larger than its max_bytes. Nothing was applied. Delete "
+       "The write would make the database, or the results that it keeps under idempotency keys, "
+       "larger than its max_bytes allows. Nothing was applied. Delete "
        "rows, or ask an admin to raise the limit: PATCH /v1/databases/{name}."},
       {to_string(ErrorReason::database_owned), 409, "Database is owned",
        "An exclusive mount is the only writer of this database. Nothing was applied. Write through "

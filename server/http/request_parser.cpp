@@ -32,7 +32,7 @@ RequestParser::RequestParser(HttpRequest& request, MemoryShare& share, const Htt
   eager(true);
   // Beast applies this limit to one chunk of input at a time; on_field_impl() enforces the total.
   header_limit(static_cast<std::uint32_t>(limits.header_bytes + limits.target_bytes));
-  body_limit(limits.body_bytes);
+  body_limit(*limits.body_bytes);
 }
 
 RequestParser::Failure RequestParser::failure(const boost::beast::error_code& code) const {

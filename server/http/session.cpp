@@ -10,6 +10,7 @@
 #include <boost/asio/use_awaitable.hpp>
 
 #include "server/http/client_network.hpp"
+#include "server/http/connection_registry.hpp"
 
 namespace quorate {
 
@@ -41,8 +42,10 @@ bool skip_empty_lines(boost::beast::flat_buffer& input) {
 
 }  // namespace
 
-Session::Session(ConnectionSocket socket, SessionContext& context)
-    : socket_(std::move(socket)),
+Session::Session(ConnectionSocket socket, std::shared_ptr<FairLoop::Seat> seat,
+                 SessionContext& context)
+    : seat_(std::move(seat)),
+      socket_(std::move(socket)),
       context_(context),
       body_share_(context.body_budget),
       timer_(socket_.get_executor()) {
@@ -50,6 +53,7 @@ Session::Session(ConnectionSocket socket, SessionContext& context)
   socket_.non_blocking(true, ignored);
   socket_.set_option(asio::ip::tcp::no_delay(true), ignored);
   request_.peer = socket_.remote_endpoint(ignored).address().to_string();
+  request_.tenant = &seat_->tenant;
   network_ = network_of(request_.peer);
 }
 
@@ -70,12 +74,20 @@ asio::awaitable<void> Session::serve(bool is_refused) {
   timer_.cancel();
 }
 
-asio::awaitable<void> Session::refuse() {
+HttpResponse Session::too_many_connections() {
   const std::string detail = "This server has " +
                              std::to_string(context_.options.limits.connections) +
                              " connections open already.";
-  const HttpResponse response =
-      context_.application.reject(request_, HttpProblem::too_many_connections, detail);
+  return context_.application.reject(request_, HttpProblem::too_many_connections, detail);
+}
+
+bool Session::may_serve_as_extra() {
+  last_tenant_ = context_.application.tenant_of(request_);
+  return context_.connections.may_serve(shared_from_this());
+}
+
+asio::awaitable<void> Session::refuse() {
+  const HttpResponse response = too_many_connections();
   const bool sent = co_await send(response, false);
   if (sent) co_await linger();
 }
@@ -108,11 +120,16 @@ asio::awaitable<void> Session::serve_requests() {
     HttpResponse response;
     if (received == Received::rejected) {
       response = std::move(*rejection_);
+    } else if (is_extra_ && !may_serve_as_extra()) {
+      response = too_many_connections();
     } else {
       request_.context.is_abandoned = is_abandoned_;
       response = co_await context_.application.handle(request_);
       // Reading the upload failed, which takes precedence over the handler's response.
       if (rejection_) response = std::move(*rejection_);
+      // Neither a probe nor a failed login takes the place of another client.
+      if (is_extra_ && seat_->tenant != kNoTenant && !response.problem)
+        context_.connections.trade_places(shared_from_this());
     }
     context_.application.audit(request_, response);
     // The body is no longer needed. Free it now, so that a client that reads its response slowly
@@ -160,6 +177,8 @@ asio::awaitable<void> Session::serve_requests() {
 // Reads until a request can be handled or has been rejected, or the connection is closed.
 asio::awaitable<Session::Received> Session::receive() {
   request_.clear();
+  last_tenant_.store(tenant(), std::memory_order_relaxed);
+  seat_->tenant.store(kNoTenant, std::memory_order_relaxed);
   rejection_.reset();
   ends_ = {};
   continue_sent_ = false;
@@ -180,6 +199,11 @@ asio::awaitable<Session::Received> Session::receive() {
       const bool sent = co_await send_continue();
       if (!sent) co_return Received::closed;
     }
+    if (seat_->tenant == kNoTenant && phase_ == Phase::body &&
+        parser_->content_length().value_or(kBodyReadBytes) > MemoryShare::kFreeBytes)
+      seat_->tenant = context_.application.tenant_of(request_);
+    if (phase_ == Phase::body && tenant() == kNoTenant)
+      last_tenant_ = context_.application.tenant_of(request_);
     const Received more = co_await receive_more();
     if (more != Received::request) co_return more;
   }
@@ -191,6 +215,7 @@ std::optional<Session::Received> Session::parse_buffered() {
   if (phase_ == Phase::idle) enter(Phase::header);
   boost::system::error_code code;
   if (input_.size() != 0) {
+    const TenantScope scope(seat_->tenant);
     const std::size_t used = parser_->put(input_.cdata(), code);
     input_.consume(used);
   }

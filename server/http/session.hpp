@@ -20,19 +20,23 @@
 #include "core/telemetry/repeated_events.hpp"
 #include "core/util/memory_budget.hpp"
 #include "server/http/application.hpp"
+#include "server/http/fair_loop.hpp"
 #include "server/http/request_parser.hpp"
 #include "server/http/subscriber_body.hpp"
 #include "server/tls/tls_stream.hpp"
 
 namespace quorate {
 
-using ConnectionStrand = boost::asio::strand<boost::asio::io_context::executor_type>;
+using ConnectionStrand = boost::asio::strand<SeatExecutor<>>;
 using ConnectionSocket = boost::asio::basic_stream_socket<boost::asio::ip::tcp, ConnectionStrand>;
+
+class ConnectionRegistry;
 
 // State shared by all connections of a server. Outlives them.
 struct SessionContext {
   const Application& application;
   const HttpOptions& options;
+  ConnectionRegistry& connections;
   // Null: without TLS.
   std::unique_ptr<TlsContext> tls;
   MemoryBudget body_budget;
@@ -44,7 +48,8 @@ struct SessionContext {
 // Runs on its socket's strand. Members are for that strand only unless noted otherwise.
 class Session : public std::enable_shared_from_this<Session>, private BodySource {
  public:
-  Session(ConnectionSocket socket, SessionContext& context);
+  // `seat` is that of the socket's executor.
+  Session(ConnectionSocket socket, std::shared_ptr<FairLoop::Seat> seat, SessionContext& context);
 
   // Serves requests until the connection ends. If `is_refused`, only sends a 503 response. Never
   // throws.
@@ -69,6 +74,13 @@ class Session : public std::enable_shared_from_this<Session>, private BodySource
   bool is_in_request() const { return is_in_request_; }
   // The client's, see network_of(). Thread-safe.
   const std::string& network() const { return network_; }
+  // The database of the latest request that had one. Thread-safe.
+  Tenant tenant() const {
+    const Tenant present = seat_->tenant;
+    return present != kNoTenant ? present : last_tenant_.load();
+  }
+  // Says whether the connection is one of those above the server's limit. Thread-safe.
+  void set_extra(bool is_extra) { is_extra_ = is_extra; }
 
  private:
   enum class Phase { idle, header, body, working, sending };
@@ -113,6 +125,8 @@ class Session : public std::enable_shared_from_this<Session>, private BodySource
   void end_on_stop() override { ends_on_stop_ = true; }
 
   std::optional<Received> parse_buffered();
+  HttpResponse too_many_connections();
+  bool may_serve_as_extra();
   Received reject(RequestParser::Failure failure);
   void enter(Phase phase);
   bool must_end() const { return context_.stopping || ends_.stop_requested(); }
@@ -124,6 +138,7 @@ class Session : public std::enable_shared_from_this<Session>, private BodySource
   void on_timer();
   void check_client_connected();
 
+  const std::shared_ptr<FairLoop::Seat> seat_;
   ConnectionSocket socket_;
   std::string network_;
   SessionContext& context_;
@@ -146,6 +161,8 @@ class Session : public std::enable_shared_from_this<Session>, private BodySource
   Phase phase_ = Phase::idle;
   std::atomic<TimePoint> idle_since_ = std::chrono::steady_clock::now();
   std::atomic<bool> is_in_request_ = false;
+  std::atomic<Tenant> last_tenant_ = kNoTenant;
+  std::atomic<bool> is_extra_ = false;
   bool continue_sent_ = false;
   // The response has begun, and so the rest of the upload will not come.
   bool is_upload_stopped_ = false;

@@ -7,15 +7,16 @@
 
 #include "common/json/json_value.hpp"
 #include "core/util/error.hpp"
+#include "core/util/live.hpp"
 #include "server/json/parameter_rows_json.hpp"
 
 namespace quorate {
 
 struct JsonLimits {
   // Maximum nesting of arrays and objects.
-  std::size_t depth = 64;
+  Live<std::size_t> depth = 64;
   // Maximum number of values in the document, not counting rows of parameters.
-  std::size_t values = 2'000'000;
+  Live<std::size_t> values = 2'000'000;
   // Long numbers become a JsonNumber.
   bool keeps_digits = false;
 };

@@ -109,7 +109,8 @@ Result<std::string> expect_sql(const JsonPointer& place, JsonValue& value,
 
 Result<std::chrono::milliseconds> expect_timeout(const JsonPointer& place, const JsonValue& value,
                                                  const CoreLimits& limits) {
-  const Result<std::int64_t> timeout = expect_integer(place, value, 1, limits.max_timeout.count());
+  const Result<std::int64_t> timeout =
+      expect_integer(place, value, 1, (*limits.max_timeout).count());
   if (!timeout) return fail(timeout);
   return std::chrono::milliseconds(*timeout);
 }

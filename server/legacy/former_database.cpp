@@ -12,6 +12,9 @@
 #include "core/storage/links.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/connection/sqlite_setup.hpp"
+#include "engines/sqlite/pages/own_row.hpp"
+#include "engines/sqlite/pages/state_database.hpp"
+#include "engines/sqlite/pages/state_stamps.hpp"
 #include "server/legacy/former_restore.hpp"
 #include "server/legacy/sql_runner.hpp"
 
@@ -53,9 +56,9 @@ std::optional<bool> is_former(const fs::path& file, bool with_wal) {
   return found.value_or(std::nullopt);
 }
 
-bool has_wal(const NodeConfig& node) {
+bool has_wal(const fs::path& file) {
   std::error_code absent;
-  return fs::file_size(link_target(node.database) += "-wal", absent) > 0 && !absent;
+  return fs::file_size(link_target(file) += "-wal", absent) > 0 && !absent;
 }
 
 // Another version of SQLite may compute other keys for these indexes, and then cannot change or
@@ -177,14 +180,34 @@ bool is_former_database(const NodeConfig& node) {
   const std::optional<bool> without_wal = is_former(node.database, false);
   // A database never returns to the former format.
   if (!without_wal.value_or(true)) return false;
-  return (has_wal(node) ? is_former(node.database, true) : without_wal).value_or(false);
+  return (has_wal(node.database) ? is_former(node.database, true) : without_wal).value_or(false);
+}
+
+std::optional<Compatibility> release_of_files(const NodeConfig& node) {
+  const auto found = attempt([&]() -> Result<std::optional<Compatibility>> {
+    if (node.witness || !fs::is_directory(node.log) || is_former_database(node))
+      return std::nullopt;
+    const fs::path state = state_file_of(node.database);
+    if (!fs::exists(state)) {
+      SQLite::Database database = open_for_reading(node.database, has_wal(node.database));
+      const std::optional<std::int64_t> format = find_file_format(database);
+      return format && *format < kFileFormat ? std::optional(Compatibility::v0_2) : std::nullopt;
+    }
+    // This first look leaves the files of later releases untouched.
+    if (SQLite::Database stored = open_for_reading(state, false); has_stamps(stored))
+      return Compatibility::v0_4;
+    SQLite::Database whole = open_for_reading(state, has_wal(state));
+    if (!whole.tableExists("state") || has_stamps(whole)) return std::nullopt;
+    return Compatibility::v0_3;
+  });
+  return found.value_or(std::nullopt);
 }
 
 Result<FormerMeta> read_former_meta(const NodeConfig& node, bool checks_pages) {
   return attempt([&]() -> Result<FormerMeta> {
     const bool is_snapshot = is_former(snapshot_of(node), false).value_or(false);
     const fs::path file = is_snapshot ? snapshot_of(node) : fs::path(node.database);
-    SQLite::Database database = open_for_reading(file, !is_snapshot && has_wal(node));
+    SQLite::Database database = open_for_reading(file, !is_snapshot && has_wal(node.database));
     if (checks_pages || is_snapshot) {
       // Other findings are about values, which versions of SQLite judge differently.
       const std::string verdict = database.execAndGet("PRAGMA quick_check(1)").getString();

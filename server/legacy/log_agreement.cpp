@@ -66,7 +66,6 @@ void LogAgreement::stop() {
 }
 
 void LogAgreement::on_committed(Committed committed) {
-  driver_->applied(committed.entries.back().index);
   const std::lock_guard lock(mutex_);
   for (const Entry& entry : committed.entries) {
     if (is_outdated(entry)) last_former_ = entry.index;

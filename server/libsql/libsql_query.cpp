@@ -31,8 +31,8 @@ awaitable<Result<BegunQuery>> read_short(LibsqlCall& call, const Statement& quer
       co_await query_database(call.served.access,
                               {.sql = query.sql,
                                .parameters = query.parameters,
-                               .max_rows = std::min(kShortResultRows, limits.result_rows),
-                               .max_bytes = std::min(kShortResultBytes, limits.result_bytes)},
+                               .max_rows = std::min(kShortResultRows, *limits.result_rows),
+                               .max_bytes = std::min(kShortResultBytes, *limits.result_bytes)},
                               {.deadline = call.deadline, .context = call.request.context});
   if (!response) co_return fail(response);
   QueryResult& result = response->result;

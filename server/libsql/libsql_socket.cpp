@@ -94,7 +94,7 @@ awaitable<void> LibsqlSocket::read_messages() {
     }
     const bool is_known = login_.has_said_hello();
     auto message =
-        co_await channel_.receive(is_known ? limits.body_bytes : limits.header_bytes,
+        co_await channel_.receive(is_known ? *limits.body_bytes : limits.header_bytes,
                                   is_known ? Deadline::max() : deadline_after(kHelloTime));
     if (message)
       co_await take_message(std::move(*message));

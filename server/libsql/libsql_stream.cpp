@@ -262,7 +262,7 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::read(const Statement& statement,
                               {.sql = statement.sql,
                                .parameters = statement.parameters,
                                .max_rows = max_rows,
-                               .max_bytes = max_rows == 0 ? 0 : access_.limits.result_bytes},
+                               .max_bytes = max_rows == 0 ? 0 : *access_.limits.result_bytes},
                               {.deadline = deadline_, .context = request_.context});
   if (!response) co_return fail(response);
   QueryResult& result = response->result;

@@ -1,6 +1,7 @@
-// PUT and DELETE /v1/owner
+// GET, PUT and DELETE /v1/owner
 #include <utility>
 
+#include "common/json/json_tree.hpp"
 #include "core/commands/page_command.hpp"
 #include "core/pages/mount_rules.hpp"
 #include "core/pages/owner_query.hpp"
@@ -16,6 +17,16 @@ namespace {
 
 using boost::asio::awaitable;
 
+awaitable<Result<PageOwner>> read_page_owner(const ServedDatabase& served,
+                                             const HttpRequest& request, Deadline deadline) {
+  const ReadOptions options{.deadline = deadline, .context = request.context};
+  Query query = page_owner_query();
+  Result<QueryResponse> response =
+      co_await query_database(served.access, std::move(query), options);
+  if (!response) co_return fail(response);
+  co_return page_owner_in(std::move(response->result));
+}
+
 class OwnerChange {
  public:
   OwnerChange(const ServedDatabase& served, const HttpRequest& request)
@@ -23,14 +34,7 @@ class OwnerChange {
         request_(request),
         deadline_(deadline_after(served.limits.core.default_timeout)) {}
 
-  awaitable<Result<PageOwner>> read() {
-    const ReadOptions options{.deadline = deadline_, .context = request_.context};
-    Query query = page_owner_query();
-    Result<QueryResponse> response =
-        co_await query_database(served_.access, std::move(query), options);
-    if (!response) co_return fail(response);
-    co_return page_owner_in(std::move(response->result));
-  }
+  awaitable<Result<PageOwner>> read() { return read_page_owner(served_, request_, deadline_); }
 
   // A mount stops for good before its lease ends.
   awaitable<Result<void>> check_has_stopped(PageOwner owner) {
@@ -100,7 +104,23 @@ Result<PageOwner> decode_new_owner(const ServedDatabase& served, const HttpReque
 
 }  // namespace
 
-HandlerResult put_owner(const ServedDatabase& served, const HttpRequest& request) {
+HandlerResult get_lease(const ServedDatabase& served, const HttpRequest& request) {
+  if (auto known = check_query_parameters(request, {"id"}); !known) co_return fail(known);
+  if (auto mountable = check_mountable(served, request); !mountable) co_return fail(mountable);
+  const Deadline deadline = deadline_after(served.limits.core.default_timeout);
+  const Result<PageOwner> owner = co_await read_page_owner(served, request, deadline);
+  if (!owner) co_return fail(owner);
+  JsonTree json{{"is_owned", owner->mount != 0}};
+  if (owner->mount == 0) co_return HttpResponse{.body = to_text(json)};
+  const Result<MountList> reports = co_await find_report(served, owner->mount, deadline);
+  if (!reports) co_return fail(reports);
+  json["host"] = owner->host;
+  if (!reports->mounts.empty()) json["directory"] = reports->mounts.front().directory;
+  json["has_lease"] = silence_ms(*reports) <= owner->lease_ms;
+  co_return HttpResponse{.body = to_text(json)};
+}
+
+HandlerResult put_lease(const ServedDatabase& served, const HttpRequest& request) {
   if (auto known = check_query_parameters(request, {"id"}); !known) co_return fail(known);
   if (auto mountable = check_mountable(served, request); !mountable) co_return fail(mountable);
   const Result<PageOwner> wanted = decode_new_owner(served, request);
@@ -114,7 +134,7 @@ HandlerResult put_owner(const ServedDatabase& served, const HttpRequest& request
   co_return co_await change.replace(owner->mount, *wanted);
 }
 
-HandlerResult delete_owner(const ServedDatabase& served, const HttpRequest& request) {
+HandlerResult delete_lease(const ServedDatabase& served, const HttpRequest& request) {
   if (auto known = check_query_parameters(request, {"id", "mount", "force"}); !known)
     co_return fail(known);
   if (auto mountable = check_mountable(served, request); !mountable) co_return fail(mountable);

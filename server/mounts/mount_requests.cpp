@@ -12,11 +12,7 @@
 namespace quorate {
 
 Result<void> check_mountable(const ServedDatabase& served, const HttpRequest& request) {
-  if (served.is_main()) {
-    return fail(ErrorCode::not_supported,
-                "The database main cannot be mounted, because it has a table of the cluster. Fork "
-                "it: quorate db create NAME --from main");
-  }
+  if (auto mountable = check_name_is_mountable(served.name); !mountable) return mountable;
   const std::string* const id = request.find_query("id");
   if (id == nullptr || *id == database_id_text(served.access.id)) return {};
   // The API then asks the leader whether the name has passed to another database.
@@ -41,17 +37,24 @@ HttpResponse response_with_bytes(std::string bytes) {
   return {.content_type = "application/octet-stream", .body = std::move(bytes)};
 }
 
+boost::asio::awaitable<Result<MountList>> find_report(const ServedDatabase& served, MountId mount,
+                                                      Deadline deadline) {
+  auto start = [&](Database::Callback<MountList> done) {
+    served.entry.find_mount(mount, {.deadline = deadline}, std::move(done));
+  };
+  co_return co_await await_result<MountList>(deadline, std::move(start));
+}
+
+std::int64_t silence_ms(const MountList& found) {
+  return found.mounts.empty() ? found.others_silent_ms : found.mounts.front().silent_ms;
+}
+
 boost::asio::awaitable<Result<bool>> has_lease_ended(const ServedDatabase& served, PageOwner owner,
                                                      Deadline deadline) {
   if (owner.mount == 0) co_return true;
-  auto start = [&](Database::Callback<MountList> done) {
-    served.entry.find_mount(owner.mount, {.deadline = deadline}, std::move(done));
-  };
-  const Result<MountList> list = co_await await_result<MountList>(deadline, std::move(start));
+  const Result<MountList> list = co_await find_report(served, owner.mount, deadline);
   if (!list) co_return fail(list);
-  const std::int64_t silent_ms =
-      list->mounts.empty() ? list->others_silent_ms : list->mounts.front().silent_ms;
-  co_return silent_ms > owner.lease_ms;
+  co_return silence_ms(*list) > owner.lease_ms;
 }
 
 Result<MountId> parse_mount_id(std::string_view text, std::string_view what) {

@@ -23,6 +23,12 @@ Result<Deadline> deadline_of_binary(const ServedDatabase& served, const HttpRequ
                                     std::chrono::milliseconds longest);
 HttpResponse response_with_bytes(std::string bytes);
 
+// Asks the leader for a mount's last report. The list is empty if it has none.
+boost::asio::awaitable<Result<MountList>> find_report(const ServedDatabase& served, MountId mount,
+                                                      Deadline deadline);
+// For at least how long that mount has not reported.
+std::int64_t silence_ms(const MountList& found);
+
 // Asks the leader. Returns true if there is no owner.
 boost::asio::awaitable<Result<bool>> has_lease_ended(const ServedDatabase& served, PageOwner owner,
                                                      Deadline deadline);

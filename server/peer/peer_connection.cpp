@@ -103,6 +103,12 @@ void PeerConnection::send(const PeerControl& control) {
   enqueue({}, encode(control));
 }
 
+bool PeerConnection::send_note(std::string bytes) {
+  if (version_ < PeerNote::kSinceFormat) return false;
+  enqueue(PeerSendQueue::Lane::normal, encode(PeerControl(PeerNote{std::move(bytes)})));
+  return true;
+}
+
 void PeerConnection::enqueue(std::optional<PeerSendQueue::Lane> lane, std::string payload) {
   const FrameHead head = frame_head(payload);
   bool is_queued = true;
@@ -244,8 +250,10 @@ void PeerConnection::handle_control(std::string_view payload) {
                  printable(goodbye->code) + ")");
   }
   confirm();
-  if (is_open_)
-    owner_.on_hosted_nodes(*this, std::move(std::get<HostedNodesUpdate>(*control).nodes));
+  if (!is_open_) return;
+  if (const auto* note = std::get_if<PeerNote>(&*control))
+    return owner_.on_note(*this, note->bytes);
+  owner_.on_hosted_nodes(*this, std::move(std::get<HostedNodesUpdate>(*control).nodes));
 }
 
 void PeerConnection::confirm() {

@@ -33,6 +33,7 @@ class PeerConnectionOwner {
   virtual void on_confirmed(const std::shared_ptr<PeerConnection>& connection) = 0;
   virtual void on_message(PeerConnection& connection, Message message) = 0;
   virtual void on_hosted_nodes(PeerConnection& connection, std::vector<NodeId> nodes) = 0;
+  virtual void on_note(PeerConnection& connection, std::string_view bytes) = 0;
   // Always the last call.
   virtual void on_closed(const std::shared_ptr<PeerConnection>& connection,
                          const std::string& reason) = 0;
@@ -54,6 +55,8 @@ class PeerConnection : public std::enable_shared_from_this<PeerConnection> {
   void send(const Message& message);
   // Any thread; never blocks. Only drops the frame once the connection is closed.
   void send(const PeerControl& control);
+  // Like a message. Returns false if the peer's release knows no notes.
+  bool send_note(std::string bytes);
 
   // Closes the connection at once and drops everything queued. Idempotent. `reason` is a clause for
   // the log.

@@ -113,6 +113,14 @@ void PeerEndpoint::send(Message message) {
   if (connection != nullptr) connection->send(message);
 }
 
+bool PeerEndpoint::send_note(const NodeId& node, const std::string& instance, std::string bytes) {
+  const std::shared_ptr<PeerConnection> connection = impl_->peer_table.routes().find(node);
+  // These two fields of a hello never change.
+  return connection != nullptr && connection->hello().node == node &&
+         to_text(connection->hello().instance) == instance &&
+         connection->send_note(std::move(bytes));
+}
+
 bool PeerEndpoint::is_reachable(const NodeId& node) const {
   return impl_->receivers.has(node) || impl_->peer_table.routes().find(node) != nullptr;
 }

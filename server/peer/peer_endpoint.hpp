@@ -38,6 +38,8 @@ class PeerEndpoint final : public LocalTransport {
   // exceed PeerLimits, or if the connection ends while they are in flight. Never blocks, but the
   // caller's thread encodes the message and usually makes the system call.
   void send(Message message) override;
+  // See PeerNotes::send().
+  bool send_note(const NodeId& node, const std::string& instance, std::string bytes);
   // Returns whether the node is attached here or hosted by a connected process.
   bool is_reachable(const NodeId& node) const override;
 

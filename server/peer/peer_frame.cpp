@@ -5,7 +5,7 @@
 #include <cstring>
 
 #include "core/data/bytes.hpp"
-#include "xxhash.h"
+#include "core/util/widest_xxh3.hpp"
 
 namespace quorate {
 namespace {
@@ -13,14 +13,12 @@ namespace {
 constexpr std::size_t kFrameReadBytes = 128UL * 1024;
 constexpr std::size_t kMinRoomBytes = 16UL * 1024;
 constexpr std::size_t kStepBytes = 1024UL * 1024;
+constexpr std::size_t kMaxKeptFrameBytes = 8UL * 1024 * 1024;
+constexpr std::size_t kMaxShortReads = 32;
 constexpr std::size_t kMaxPrintedBytes = 300;
 
 constexpr std::uint8_t kControl = 0;
-enum class ControlKind : std::uint8_t { hosted_nodes = 1, goodbye = 2 };
-
-std::uint64_t checksum_of(std::string_view payload) {
-  return XXH3_64bits(payload.data(), payload.size());
-}
+enum class ControlKind : std::uint8_t { hosted_nodes = 1, goodbye = 2, note = 3 };
 
 std::unexpected<Error> damaged() {
   return fail(ErrorCode::corrupt, "a control frame is damaged");
@@ -31,7 +29,7 @@ std::unexpected<Error> damaged() {
 FrameHead frame_head(std::string_view payload) {
   FrameHead head;
   const auto size = static_cast<std::uint32_t>(payload.size());
-  const std::uint64_t checksum = checksum_of(payload);
+  const std::uint64_t checksum = xxh3::hash64(payload);
   std::memcpy(head.data(), &size, sizeof(size));
   std::memcpy(head.data() + sizeof(size), &checksum, sizeof(checksum));
   return head;
@@ -53,6 +51,10 @@ std::string encode(const PeerControl& control) {
     out.put(static_cast<std::uint8_t>(ControlKind::goodbye));
     out.put(std::string_view(goodbye->code));
     out.put(std::string_view(goodbye->detail));
+  }
+  if (const auto* note = std::get_if<PeerNote>(&control)) {
+    out.put(static_cast<std::uint8_t>(ControlKind::note));
+    out.put(std::string_view(note->bytes));
   }
   return out.take();
 }
@@ -78,6 +80,7 @@ Result<PeerControl> decode_control(std::string_view payload) {
       control = Goodbye{.code = std::move(code), .detail = in.get_string()};
       break;
     }
+    case ControlKind::note: control = PeerNote{in.get_string()}; break;
     default: in.refuse();
   }
   if (in.failed() || !in.at_end()) return damaged();
@@ -104,9 +107,11 @@ std::size_t FrameReader::wanted_capacity() const {
 
 std::span<char> FrameReader::prepare() {
   if (held() == 0) {
+    // A large buffer is kept while long messages follow each other, with heartbeats between.
+    short_reads_ = end_ > kStepBytes ? 0 : short_reads_ + 1;
+    const bool is_kept = short_reads_ < kMaxShortReads && capacity_ <= kMaxKeptFrameBytes;
+    if (capacity_ > kStepBytes && !is_kept) capacity_ = 0;
     begin_ = end_ = 0;
-    // Do not keep the large buffer that a single long message needed.
-    if (capacity_ > kStepBytes) capacity_ = 0;
   }
   // Move bytes only if at least as many have been consumed, or if there is no room at all.
   const std::size_t room = capacity_ - end_;
@@ -152,7 +157,7 @@ Result<std::optional<std::string_view>> FrameReader::next() {
   }
   if (held() - kFrameHeadBytes < size) return std::nullopt;
   const std::string_view payload(head + kFrameHeadBytes, size);
-  if (checksum_of(payload) != checksum) {
+  if (xxh3::hash64(payload) != checksum) {
     return fail(ErrorCode::corrupt,
                 "a message from it was damaged on the way (the checksum is wrong)");
   }

@@ -31,7 +31,13 @@ struct Goodbye {
   std::string code;
   std::string detail;
 };
-using PeerControl = std::variant<HostedNodesUpdate, Goodbye>;
+// See PeerNotes.
+struct PeerNote {
+  // The first wire format that has it.
+  static constexpr std::uint8_t kSinceFormat = 21;
+  std::string bytes;
+};
+using PeerControl = std::variant<HostedNodesUpdate, Goodbye, PeerNote>;
 
 bool is_control(std::string_view payload);
 std::string encode(const PeerControl& control);
@@ -45,7 +51,7 @@ inline constexpr std::size_t kMaxHostedNodes = 16;
 std::string printable(std::string_view text);
 
 // Splits a stream into payloads. Not thread-safe. Never allocates for bytes that have only been
-// announced: the buffer holds at most twice what has arrived, or 1 MiB.
+// announced: the buffer holds at most twice what has arrived of some frame, or 1 MiB.
 class FrameReader {
  public:
   explicit FrameReader(std::size_t max_payload_bytes) : max_payload_bytes_(max_payload_bytes) {}
@@ -74,6 +80,8 @@ class FrameReader {
   std::size_t begin_ = 0;
   // End of the bytes that have arrived.
   std::size_t end_ = 0;
+  // How often the buffer has been emptied since it last held a long message.
+  std::size_t short_reads_ = 0;
 };
 
 }  // namespace quorate

@@ -22,6 +22,8 @@ class PeerObserver {
   // The admit() of a process that we dialed has failed with not_found: it knows that this node is
   // no longer a member.
   virtual void on_expelled(const std::string& /*why*/) {}
+  // See PeerNotes.
+  virtual void on_note(const PeerHello& /*from*/, std::string_view /*bytes*/) {}
 };
 
 }  // namespace quorate

@@ -1,5 +1,6 @@
 #include "server/peer/peer_send_queue.hpp"
 
+#include <algorithm>
 #include <iterator>
 #include <utility>
 
@@ -37,8 +38,9 @@ void PeerSendQueue::put_always(const FrameHead& head, std::string payload) {
 }
 
 void PeerSendQueue::put_rest(const FrameHead& head, std::string_view payload, std::size_t sent) {
-  std::string rest(head.data(), head.size());
-  rest.append(payload).erase(0, sent);
+  const std::size_t sent_of_head = std::min(sent, head.size());
+  std::string rest(head.data() + sent_of_head, head.size() - sent_of_head);
+  rest += payload.substr(sent - sent_of_head);
   LaneState& state = lanes_[static_cast<std::size_t>(Lane::normal)];
   state.bytes += rest.size();
   state.chunks.push_back({.head = std::move(rest)});

@@ -61,6 +61,9 @@ class PeerTable final : public PeerConnectionOwner {
   void on_confirmed(const std::shared_ptr<PeerConnection>& connection) override;
   void on_message(PeerConnection& connection, Message message) override;
   void on_hosted_nodes(PeerConnection& connection, std::vector<NodeId> nodes) override;
+  void on_note(PeerConnection& connection, std::string_view bytes) override {
+    observer_.on_note(connection.hello(), bytes);
+  }
   void on_closed(const std::shared_ptr<PeerConnection>& connection,
                  const std::string& reason) override;
 

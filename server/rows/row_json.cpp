@@ -14,18 +14,18 @@ namespace quorate {
 namespace {
 
 // PostgreSQL takes a string for JSON text, so rows show its other values as such strings.
-bool is_document(const Value& value, SqlDialect dialect) {
+bool is_document(const Value& value, bool may_be_scalar) {
   const auto* text = std::get_if<std::string>(&value);
   return text != nullptr && is_json_document(*text) &&
-         (dialect == SqlDialect::sqlite ||
-          text->find_first_of("{[") == text->find_first_not_of(" \t\r\n"));
+         (may_be_scalar || text->find_first_of("{[") == text->find_first_not_of(" \t\r\n"));
 }
 
 // Writes rows as objects, of which the closing brace is still missing.
 class RowWriter {
  public:
   RowWriter(const RowLayout& layout, IntegerStyle integers)
-      : integers_(integers), dialect_(layout.dialect) {
+      : integers_(integers),
+        has_scalar_documents_(layout.dialect == SqlDialect::sqlite && !layout.has_plain_scalars) {
     for (const std::string& column : layout.columns) {
       std::string prefix = columns_.empty() ? "{" : ",";
       append_json_string(prefix, column);
@@ -39,7 +39,7 @@ class RowWriter {
   void append(std::string& out, const Row& row) const {
     for (std::size_t i = 0; i < columns_.size(); ++i) {
       out += columns_[i].prefix;
-      if (columns_[i].may_be_document && is_document(row[i], dialect_))
+      if (columns_[i].may_be_document && is_document(row[i], has_scalar_documents_))
         out += std::get<std::string>(row[i]);
       else
         append_json_value(out, row[i], integers_);
@@ -54,7 +54,7 @@ class RowWriter {
 
   std::vector<Column> columns_;
   IntegerStyle integers_;
-  SqlDialect dialect_;
+  bool has_scalar_documents_;
 };
 
 // Finds the embedded rows of each row, and appends them as a member of its object.

@@ -81,8 +81,7 @@ Result<RowPage> choose_page(const RowOptions& options, const RowTable& table) {
   page.layout.selected = page.layout.columns;
   for (const RowOrder& each : page.order) select_too(page.layout, each.column);
   page.cursor_name = table.layout.table + (options.order.empty() ? "" : " by " + options.order);
-  if (table.database != kMainDatabase)
-    page.cursor_name += " in " + database_id_text(table.database);
+  page.cursor_name += database_suffix(" in ", table.database);
   if (options.cursor.empty()) return page;
   Result<Row> last = read_cursor(options.cursor, page.cursor_name, page.order.size());
   if (!last) return fail(last);

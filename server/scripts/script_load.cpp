@@ -36,7 +36,7 @@ ScriptLoad::ScriptLoad(const DatabaseAccess& access, RequestContext context, Scr
           .key = key ? std::move(*key)
                      : "load-" + to_string(Digest{.high = random_number(), .low = random_number()}),
           .request = file_.digest(),
-          .keep_us = std::chrono::microseconds(access.limits.key_retention).count()},
+          .keep_us = std::chrono::microseconds(*access.limits.key_retention).count()},
       lock_(access.database, access.limits, context_) {
   begin_again();
 }

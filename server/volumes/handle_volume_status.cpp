@@ -44,7 +44,6 @@ JsonTree volume_json(const volume::VolumeStatus& status) {
 
 HandlerResult get_volume(const ServedDatabase& served, const HttpRequest& request) {
   if (auto known = check_query_parameters(request, {}); !known) co_return fail(known);
-  if (served.is_main()) co_return fail(volume::not_a_volume("The database main is not a volume."));
   const WriteOptions options{.deadline = deadline_after(served.limits.core.default_timeout),
                              .context = request.context};
   auto start = [&](Database::Callback<MountList> done) {

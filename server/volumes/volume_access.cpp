@@ -15,7 +15,7 @@ namespace quorate::volume {
 using boost::asio::awaitable;
 
 awaitable<Result<DatabaseInfo>> VolumeAccess::find() {
-  std::optional<DatabaseInfo> known = served_.is_main() ? std::nullopt : served_.entry.known();
+  std::optional<DatabaseInfo> known = served_.entry.known();
   if (known && known->is_volume) co_return std::move(*known);
   Result<DatabaseInfo> info = co_await describe_served(served_, options_);
   if (!info || info->is_volume) co_return info;

@@ -30,6 +30,7 @@ def content_of(database, folder, sql=CONTENT):
 def test_any_moment_comes_back(make_server, tmp_path):
     target = tmp_path / "backups"
     server = make_server("--backup-to", target, *EVERY, "--backup-snapshot-every-ms", 700)
+    wait_for_backup(server)
     server.must_write("CREATE TABLE t (a INTEGER PRIMARY KEY, b TEXT)")
     moments = {}
     for i in range(40):
@@ -68,7 +69,7 @@ def test_of_several_restores_to_one_place_only_one_succeeds(make_server, tmp_pat
     with concurrent.futures.ThreadPoolExecutor() as pool:
         codes = list(pool.map(lambda to: run("restore", "--from", target, "--db", database, "--to", to).returncode, indexes))
     assert sorted(codes) == [0, 1, 1, 1]
-    assert sorted(file.name for file in database.parent.iterdir()) == ["a.db", "a.db-log", "a.db-state"]
+    assert sorted(file.name for file in database.parent.iterdir()) == ["a.db", "a.db-catalog", "a.db-log", "a.db-state"]
     with contextlib.closing(sqlite3.connect(database)) as restored:
         assert restored.execute("SELECT max(a) FROM t").fetchone() == (codes.index(0),)
     (tmp_path / "link.db").symlink_to("absent.db")
@@ -225,6 +226,8 @@ def test_an_idle_cluster_keeps_its_backup(make_server, tmp_path):
     server.must_write("CREATE TABLE t (a)", "INSERT INTO t VALUES (7)")
     wait_for_backup(server)
     time.sleep(2)
+    # Otherwise a snapshot may expire while it is being restored.
+    assert server.stop() == 0
     assert read_restored(target, tmp_path / "r.db") == "7"
     moment = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
     assert read_restored(target, tmp_path / "s.db", moment) == "7"

@@ -62,7 +62,7 @@ def segments(disk):
 def test_a_low_disk_has_the_log_backed_up_before_it_is_dropped(serve, disk, tmp_path):
     place = tmp_path / "backups"
     server = serve("--backup-to", place, "--backup-every-ms", 600_000)
-    wait_until(server, lambda: list(place.glob("*/snapshot-*")))
+    wait_until(server, lambda: report(server).get("index"))
     indexes = add_rows(server, 20)
     oldest = min(segments(disk))
     squeeze_until(server, disk, lambda: not oldest.exists())
@@ -118,7 +118,9 @@ def held_snapshot(serve):
 def test_a_slow_upload_does_not_keep_clients_from_deleting(serve, disk):
     with held_snapshot(serve) as server:
         assert not list(disk.glob("*.backup-snapshot*"))
-        add_rows(server, 3)
+        # New rows would bypass the WAL.
+        server.must_write("UPDATE t SET v = randomblob(length(v)) WHERE id <= 3")
+        wait_until(server, lambda: (disk / "data.db-wal").stat().st_size > MIB)
         squeeze_until(server, disk, lambda: (disk / "data.db-wal").stat().st_size < MIB)
         assert leave_free(disk, 20)
         wait_until(server, lambda: server.write("DELETE FROM t WHERE id = 1").ok)

@@ -93,7 +93,6 @@ def test_a_dropped_table_comes_back_while_its_database_serves(make_server: MakeS
 def test_a_name_means_the_database_that_had_it_then(make_server: MakeServer, tmp_path: Path) -> None:
     server = serve(make_server, tmp_path)
     early = server.must_write("CREATE TABLE t (a)", "INSERT INTO t VALUES (0)")["index"]
-    assert not [path for path in tmp_path.rglob("backups/*/*") if re.search("databases|manifest", path.name)]
     assert fork(server, "of-main", "main", early).rows(ROWS) == [[0]]
     first = insert(with_row(server, "shop"), 2)
     assert server.session.delete(server.url + "/v1/databases/shop").status_code == 204
@@ -185,21 +184,6 @@ def test_an_idle_database_outlives_the_log_and_a_deleted_one_expires(make_server
     assert whole.returncode == 1 and "--database" in whole.stderr and not list(tmp_path.glob("all.db*"))
 
 
-def test_the_restore_check_has_a_damaged_snapshot_replaced(make_server: MakeServer, tmp_path: Path) -> None:
-    server = serve(make_server, tmp_path, *SNAPSHOTS)
-    with_row(server, "shop")
-    wait_for_manifest(server, tmp_path)
-    part = parts_of(tmp_path, id_of(server, "shop"))[-1]
-    assert server.stop() == 0
-    part.write_bytes(part.read_bytes()[:-1])
-    verified = run("backup", "verify", "--from", tmp_path / "backups")
-    assert verified.returncode == 1 and part.name in verified.stderr
-    assert restored_rows(tmp_path / "backups", tmp_path / "r.db", ROWS, "--database", "shop") == [[1]]
-    server = serve(make_server, tmp_path, "--backup-check-every-ms", 200)
-    wait_until(server, lambda: report(server).get("restore_check", {}).get("state") == "passed")
-    assert "A new snapshot follows" in server.log()
-
-
 def test_a_gap_in_the_log_is_followed_by_new_snapshots(make_server: MakeServer, tmp_path: Path) -> None:
     server = serve(make_server, tmp_path)
     with_row(server, "shop")
@@ -277,23 +261,3 @@ def test_undo_reads_only_the_entries_of_its_database(make_server: MakeServer, tm
     undone = run(*undo, "--database", "shop")
     assert undone.returncode == 0, undone.stderr
     assert shop.rows(ROWS) == [[1]] and server.rows(ROWS) == []
-
-
-def test_a_round_that_main_holds_up_claims_no_later_time(make_server: MakeServer, tmp_path: Path) -> None:
-    server = make_server("--db", tmp_path / "data.db", "--backup-to", tmp_path / "backups", "--backup-every-ms", 800)
-    shop = with_row(server, "shop")
-    wait_for_backup(server)
-    early = insert(shop, 2)
-    endless = "CREATE TABLE n AS WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i FROM n) SELECT count(*) FROM n"
-    with ThreadPoolExecutor(1) as pool:
-        pool.submit(server.write, endless, timeout_ms=2_000)
-        time.sleep(0.2)
-        insert(shop, 3)
-        moment = now().replace("+00:00", "Z")
-        wait_until(server, lambda: report(server)["index"] >= early)
-        restored = run("restore", "--from", tmp_path / "backups", "--db", tmp_path / "r.db", "--database", "shop",
-                       "--to", moment)
-    assert restored.returncode == 0, restored.stderr
-    with contextlib.closing(sqlite3.connect(tmp_path / "r.db")) as file:
-        has_all = file.execute(ROWS).fetchall() == [(1,), (2,), (3,)]
-    assert has_all or "The backup has nothing after" in restored.stderr

@@ -4,6 +4,7 @@ import concurrent.futures
 import contextlib
 import os
 import resource
+import signal
 import socket
 import threading
 import time
@@ -245,6 +246,18 @@ def test_a_transaction_that_is_too_slow_is_not_to_be_retried(start):
     while codes.count("statement_timeout") < 3 and len(codes) < 6:
         codes.append(server.write(ENDLESS_WRITE, timeout_ms=1000).json()["code"])
     assert codes.count("statement_timeout") == 3 and set(codes) <= {"statement_timeout", "deadline_exceeded"}, codes
+
+
+def test_a_transaction_is_too_slow_also_if_it_gets_little_processor_time(start):
+    server = start("--statement-time-ms", 4000)
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        response = pool.submit(server.write, f"INSERT INTO t (v) {ENDLESS_READ}", timeout_ms=3800)
+        while not response.done():
+            time.sleep(0.02)
+            server.process.send_signal(signal.SIGSTOP)
+            time.sleep(0.05)
+            server.process.send_signal(signal.SIGCONT)
+    assert response.result().json()["code"] == "statement_timeout"
 
 
 def test_a_transaction_ends_when_its_client_has_left(start):

@@ -294,7 +294,7 @@ def test_idle_connections_are_closed_without_a_word(hasty_server):
         assert time.monotonic() - started > 0.5
 
 
-def test_too_many_connections(hasty_server):
+def fill_connections(hasty_server):
     connections = []
     deadline = time.monotonic() + 10
     while len(connections) < 20:  # those of other tests may not be over yet
@@ -306,7 +306,21 @@ def test_too_many_connections(hasty_server):
             connections.append(connection)
         else:
             connection.socket.close()
-    with Connection(hasty_server) as connection:
+    return connections
+
+
+def test_too_many_connections(hasty_server):
+    # On a busy machine, the first may have been idle for long enough to make room.
+    for _ in range(20):
+        connections = fill_connections(hasty_server)
+        further = Connection(hasty_server)
+        if further.receive():
+            break
+        for connection in (*connections, further):
+            connection.socket.close()
+    else:
+        raise AssertionError("no connection was refused")
+    with further as connection:
         status, headers, body = connection.response()
         assert status == 503 and headers["retry-after"] and json.loads(body)["code"] == "too_many_connections"
         assert connection.is_closed()

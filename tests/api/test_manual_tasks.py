@@ -16,6 +16,7 @@ from conftest import BINARY, ROOT
 
 BACKUPS = "docs/operating/backups.md"
 ONE_NODE = "docs/operating/one-node.md"
+MISTAKES = "docs/guides/mistakes.md"
 DROPPED = "docs/guides/dropped-table.md"
 TABLE = "CREATE TABLE orders (id INTEGER PRIMARY KEY AUTOINCREMENT, customer INTEGER REFERENCES customer, note TEXT);"
 SHOP = f"""
@@ -75,6 +76,7 @@ def test_a_dropped_table_from_a_continuous_backup(database, make_server, tmp_pat
     reader.sql("DROP TABLE orders; INSERT INTO customer VALUES (2);")
     wait_for_backup(server)
 
+    reader.values["log shop"] = f"log {database}"
     find, fork = scripts(DROPPED, "From a continuous backup")
     reader.values["4711"] = int(re.search(r"index (\d+) .*DROP TABLE orders", reader.run(find))[1]) - 1
     reader.run(fork)
@@ -172,8 +174,7 @@ def free_address():
         return f"127.0.0.1:{listener.getsockname()[1]}"
 
 
-@pytest.mark.parametrize(("page", "heading"), [(BACKUPS, "After losing the cluster"), (ONE_NODE, "Adding nodes later")])
-def test_a_machine_joins_existing_data(page, heading, make_server, tmp_path):
+def test_a_machine_joins_existing_data(make_server, tmp_path):
     server = make_server("--db", "data/shop.db", "--backup-to", "backups", folder=".")
     wait_for_backup(server)
     reader = Reader(server, tmp_path)
@@ -183,9 +184,9 @@ def test_a_machine_joins_existing_data(page, heading, make_server, tmp_path):
     assert server.stop() == 0
 
     reader.values |= {"10.0.0.1:8080": free_address(), "10.0.0.1:7101": free_address(), "10.0.0.1": "127.0.0.1"}
-    *earlier, last = scripts(page, heading)
+    last = scripts(ONE_NODE, "Adding nodes later")[-1]
     certs, serve = reader.with_values(last).replace("\\\n", "").splitlines()
-    reader.run("".join(earlier if page == BACKUPS else []) + certs)
+    reader.run(certs)
     reader.server = make_server(*shlex.split(serve)[2:], folder=".", start=False).start(wait_ready=False)
     login = f"export QUORATE_CA=certs/ca.crt QUORATE_TOKEN={token}\n"
     join = reader.run(login + "quorate node wait --count 1; quorate cluster token").split()
@@ -199,29 +200,51 @@ def test_a_machine_joins_existing_data(page, heading, make_server, tmp_path):
 
 
 def test_a_mistake_is_reversed_from_the_backup(make_server, tmp_path):
-    server = make_server("--backup-to", tmp_path / "backups", *EVERY)
-    wait_for_backup(server)
+    server = make_server(*EVERY)
     reader = Reader(server, tmp_path)
+    reader.values |= {"/mnt/backups": tmp_path / "backups", "export shop": "export main",
+                      "2026-05-01T12:00": "2020-01-01T12:00"}
+    reader.follow(BACKUPS, "Continuous backup")
+    wait_for_backup(server)
     reader.sql(SHOP)
     before = reader.sql(CONTENTS)
     index = server.must_write("DELETE FROM orders")["index"]
     wait_for_backup(server)
-    reader.values |= {"4711": index, "--to 4710": f"--to {index - 1}", "2026-05-01": "2020-01-01"}
+    reader.values |= {"undo 4711": f"undo {index}", "2026-05-01T12:30:00Z": index - 1}
 
-    find, undo, restore = scripts(BACKUPS, "After a mistake")
-    assert f"index {index}  orders: 2 deleted" in reader.run(find)
-    reader.run(undo)
+    assert f"index {index}  orders: 2 deleted" in reader.follow("docs/guides/undo.md", "From a backup")
     assert reader.sql(CONTENTS) == before
-    server.must_write("DELETE FROM audit")
-    reader.run(restore)
-    assert reader.sql(CONTENTS) == before
-
-    reader.follow(BACKUPS, "Back up to a file")
-    server.must_write("DELETE FROM audit")
-    reader.follow(BACKUPS, "Restore a file")
-    assert reader.sql(CONTENTS) == before
+    for source, file in (("Point-in-time recovery", "past.db"), ("Back up to a file", "present.db")):
+        reader.values["shop.db"] = file
+        reader.follow(BACKUPS, source)
+        server.must_write("DELETE FROM audit")
+        reader.follow(BACKUPS, "Restore a file")
+        assert reader.sql(CONTENTS) == before
     wait_for_backup(server)
     reader.follow(BACKUPS, "The restore check")
+
+
+@pytest.mark.skipif(not os.access("/dev/fuse", os.W_OK), reason="there is no FUSE")
+@pytest.mark.parametrize(("heading", "host", "file"), [
+    ("Lost rows", "mount mnt --exclusive --database shop", "mnt/shop"),
+    ("Lost rows on a volume", "run wiki mnt", "mnt/app.db")])
+def test_an_application_gets_its_lost_rows_back(heading, host, file, make_server, tmp_path):
+    server = make_server("--db", "data.db", "--backup-to", tmp_path / "backups", *EVERY)
+    wait_for_backup(server)
+    reader = Reader(server, tmp_path)
+    reader.values = {"/mnt/quorate": "mnt", "/var/lib/wiki": "mnt"}
+
+    def hosted(script):
+        script = f"export QUORATE_URL={server.url}\n{script}"
+        return reader.run(f"quorate {host} --lease-ms 60000 --cache cache -- bash -ec {shlex.quote(script)}")
+
+    hosted(f"""sqlite3 {file} 'CREATE TABLE orders (id INTEGER PRIMARY KEY); INSERT INTO orders VALUES (1), (2), (3);
+                               DELETE FROM orders WHERE id < 3; INSERT INTO orders VALUES (4)'""")
+    find, *repair = "".join(scripts(MISTAKES, heading)).splitlines()
+    index = int(re.search(r"index (\d+) .*orders: 2 deleted", reader.run(find))[1])
+    reader.values["--from 811 --to 812"] = f"--from {index - 1} --to {index}"
+    printed = hosted("\n".join([*repair, f"sqlite3 {file} 'SELECT group_concat(id) FROM orders'"]))
+    assert printed.split()[-1] == "1,2,3,4" and len(repair) <= 3
 
 
 def test_a_mistake_is_reversed_from_the_history(make_server, tmp_path):

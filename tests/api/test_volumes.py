@@ -155,7 +155,8 @@ def test_a_file_that_another_program_has_changed_is_refused(server: Server, owne
             database.executescript(sql)
         return restore(server, owner.name, file.read_bytes())
 
-    for sql, cause in (("PRAGMA user_version = 2", "format 2"), ("DROP INDEX names_by_version", "schema"),
+    for sql, cause in (("PRAGMA user_version = 3", "format 3"), ("DROP INDEX names_by_version", "schema"),
+                       ("PRAGMA user_version = 1", "schema"), ("DROP TABLE edits", "schema"),
                        ("CREATE TRIGGER t AFTER INSERT ON names BEGIN DELETE FROM blocks; END", "schema")):
         assert cause in assert_problem(restore_after(sql), 400, "malformed_request")["detail"]
     for sql in ("UPDATE names SET name = CAST('../file' AS BLOB)", "UPDATE contents SET bytes = x'01'",

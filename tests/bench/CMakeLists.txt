@@ -32,6 +32,8 @@ add_library(bench_kit STATIC
   event_feed.cpp
   history.cpp
   databases/databases.cpp
+  databases/fairness.cpp
+  databases/flood.cpp
   databases/many.cpp
   databases/neighbours.cpp
   databases/spread.cpp
@@ -55,6 +57,9 @@ compile_together(bench_kit HOT databases)
 
 add_executable(quorate-bench main.cpp)
 target_link_libraries(quorate-bench PRIVATE bench_kit CLI11::CLI11)
+
+add_executable(quorate-delay delay.cpp)
+target_link_libraries(quorate-delay PRIVATE bench_kit)
 
 add_executable(quorate-echo echo.cpp)
 target_link_libraries(quorate-echo PRIVATE

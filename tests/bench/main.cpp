@@ -1,4 +1,5 @@
 #include <fmt/format.h>
+
 #include <CLI/CLI.hpp>
 #include <cstdio>
 #include <exception>
@@ -14,7 +15,7 @@ CLI::Option* add_databases_options(CLI::App& app, quorate::bench::BenchOptions& 
   CLI::Option* const databases =
       app.add_flag("--databases")->description("What many databases cost instead");
   app.add_option("--parts", options.parts,
-                 "Just these, with commas: many, inserts, transfers, lock, vacuum, repair")
+                 "Just these, with commas: many, inserts, transfers, tenants, lock, vacuum, repair")
       ->delimiter(',')
       ->needs(databases);
   app.add_option("--tenants", options.tenants, "How many small databases the part `many` creates")

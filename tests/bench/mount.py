@@ -7,53 +7,14 @@ import functools
 import os
 import pathlib
 import shutil
-import socket
-import subprocess
-import sys
-import tempfile
+import statistics
 import time
 
-import psycopg2
+from tests.bench.bank import ROWS, Bank, connect
+from tests.bench.rounds import RATIO_COLUMNS, alternate, print_head, print_row, ratio_cells
+from tests.bench.servers import Mount, Site, quorate, start_postgres, start_quorate, urls_of
 
-from tests.bench.bank import ROWS, Bank, compare, connect
-
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "mount"))
-
-from mounts import PATIENCE_S, Cluster, Mount, quorate, urls_of, wait_until
-
-
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        return listener.getsockname()[1]
-
-
-@contextlib.contextmanager
-def postgres():
-    """A primary whose commits wait for one of two standbys. Yields a connection."""
-    programs, folder = pathlib.Path(os.environ["QUORATE_BENCH_POSTGRES"]), pathlib.Path(tempfile.mkdtemp())
-    as_owner = ["runuser", "-u", "postgres", "--"] if os.getuid() == 0 else []
-    if as_owner:
-        shutil.chown(folder, "postgres")
-
-    def run(program, *words):
-        subprocess.run([*as_owner, programs / program, *words], check=True, capture_output=True, cwd=folder)
-
-    def start(name, port, setting):
-        run("pg_ctl", "-D", name, "-l", f"{name}.log", "-w", "start", "-o",
-            f"-p {port} -k '' -c listen_addresses=127.0.0.1 -c shared_buffers=512MB {setting}")
-        stack.callback(run, "pg_ctl", "-D", name, "-m", "immediate", "stop")
-
-    with contextlib.ExitStack() as stack:
-        stack.callback(shutil.rmtree, folder)
-        run("initdb", "-D", "primary", "-A", "trust", "-U", "postgres", "--no-locale")
-        address = f"host=127.0.0.1 port={(port := free_port())} user=postgres"
-        start("primary", port, "-c 'synchronous_standby_names=ANY 1 (s1, s2)'")
-        for name in ("s1", "s2"):
-            run("pg_basebackup", "-D", name, "-d", f"{address} application_name={name}", "-R", "-c", "fast")
-            start(name, free_port(), "")
-        connection = stack.enter_context(contextlib.closing(psycopg2.connect(address)))
-        connection.autocommit = True
-        yield connection
+TRANSFERS_GOAL = 0.85
 
 
 def rate_of(work, seconds):
@@ -66,19 +27,25 @@ def rate_of(work, seconds):
 
 
 def measure_speed(cluster, folder, options):
-    with contextlib.ExitStack() as stack:
+    with Site(flushes=not options.no_flush) as site:
         paths = {"local file": folder / "local.db"}
         for name, flags in (("shared", []), ("exclusive", ["--exclusive", "--lease-ms", "60000"])):
             mount = Mount(urls_of(cluster), folder, name, "--database", name, *flags)
-            paths[f"{name} mount"] = stack.enter_context(contextlib.closing(mount)).start() / name
+            paths[f"{name} mount"] = site.enter_context(contextlib.closing(mount)).start() / name
         if "QUORATE_BENCH_LITEFS" in os.environ:
             paths["LiteFS"] = pathlib.Path(os.environ["QUORATE_BENCH_LITEFS"]) / f"bench{os.getpid()}.db"
-        banks = {name: Bank(stack.enter_context(connect(path)), options.accounts) for name, path in paths.items()}
-        banks["PostgreSQL"] = Bank(stack.enter_context(postgres()), options.accounts)
-        print("| per second | " + " | ".join(banks) + " |\n|---|" + "--:|" * len(banks))
+        paths["PostgreSQL"] = start_postgres(site)
+        banks = {name: Bank(site.enter_context(connect(path)), options.accounts).create()
+                 for name, path in paths.items()}
+        print_head("per second", *banks)
+        rates = {}
         for title, work in (("transfers", Bank.transfer), ("reads by key", Bank.read), ("scans", Bank.scan)):
-            compare(title, {name: functools.partial(rate_of, work.__get__(bank), options.seconds)
-                            for name, bank in banks.items()}, options.rounds)
+            rates[title] = alternate(site, {name: functools.partial(rate_of, work.__get__(bank), options.seconds)
+                                            for name, bank in banks.items()}, options.rounds)
+            print_row(title, *(f"{statistics.mean(each):,.0f}" for each in rates[title].values()))
+        print_head("transfers, to PostgreSQL", *RATIO_COLUMNS)
+        for name in ("shared mount", "exclusive mount"):
+            print_row(name, *ratio_cells(rates["transfers"][name], rates["transfers"]["PostgreSQL"]), TRANSFERS_GOAL)
 
 
 def peak_mib(mount):
@@ -112,16 +79,15 @@ def measure_memory(cluster, folder, options):
 def main():
     parser = argparse.ArgumentParser(prog="./dev bench mount", description=__doc__)
     parser.add_argument("--parts", nargs="+", choices=["speed", "memory"], default=["speed", "memory"])
-    for name, default in (("rounds", 5), ("seconds", 1.0), ("accounts", 200_000), ("transaction-mb", 1000),
+    for name, default in (("rounds", 7), ("seconds", 1.0), ("accounts", 200_000), ("transaction-mb", 1000),
                           ("transactions", 2), ("databases", 1000)):
         parser.add_argument(f"--{name}", type=type(default), default=default, help=f"default: {default}")
+    parser.add_argument("--no-flush", action="store_true", help="do not write back the file system between bursts")
     options = parser.parse_args()
-    with tempfile.TemporaryDirectory() as folder, contextlib.closing(Cluster(folder)) as cluster:
-        for node in cluster:
-            node.niceness = 0
-        assert wait_until(cluster.start().find_leader, PATIENCE_S)
+    with Site() as site:
+        cluster = start_quorate(site)
         for part in options.parts:
-            {"speed": measure_speed, "memory": measure_memory}[part](cluster, pathlib.Path(folder), options)
+            {"speed": measure_speed, "memory": measure_memory}[part](cluster, cluster.folder, options)
 
 
 if __name__ == "__main__":

@@ -10,7 +10,8 @@ import sys
 import tempfile
 import time
 
-from . import file_faults  # noqa: F401  (adds to FAULTS)
+from . import file_faults, import_faults  # noqa: F401  (they add to FAULTS)
+from .backup_check import BackupProbe, backup_flags
 from .checker import check, print_findings
 from .cluster import Cluster
 from .database_check import check_databases
@@ -45,6 +46,7 @@ def parse_options(arguments=None):
     parser.add_argument("--embedded", action="store_true", help="one process with three nodes inside")
     parser.add_argument("--databases", type=int, default=0,
                         help="so many besides main, at least 2, which are created, forked and deleted all the time")
+    parser.add_argument("--no-backup", action="store_true", help="keep no backup, and restore none")
     parser.add_argument("--clients", type=int, default=12)
     parser.add_argument("--rate", type=float, default=250, help="operations a second, of all clients together")
     parser.add_argument("--folder", default=tempfile.gettempdir(), help="where the folder of the run is made")
@@ -56,6 +58,7 @@ def parse_options(arguments=None):
         parser.error(f"unknown faults: {', '.join(sorted(unknown))}")
     if options.databases < 0 or options.databases == 1:
         parser.error("--databases must be 0, or at least 2")
+    options.has_backup = not options.no_backup and not options.binary.endswith(".py")
     if options.seed is None:
         options.seed = random.SystemRandom().randrange(1 << 32)
     return options
@@ -77,6 +80,7 @@ class Run:
         self.history_path = self.folder / "history.jsonl"
         self.databases_path = self.folder / "databases.jsonl"
         self.nemesis = None
+        self.backup = None
 
     def log(self, text):
         line = f"{time.monotonic() - self.started:8.2f} s  {text}"
@@ -92,10 +96,11 @@ class Run:
         namespaces = bool(faults & NETWORK_FAULTS) and is_root and not options.embedded
         capabilities = {name for name, present in (
             ("shim", library), ("small_disk", small), ("namespaces", namespaces),
-            ("processes", not options.embedded), ("databases", options.databases), ("copies", count > 1)) if present}
+            ("processes", not options.embedded), ("databases", options.databases), ("copies", count > 1),
+            ("one_copy", options.nodes == 1 and not options.embedded), ("backup", options.has_backup)) if present}
+        flags = [*(DATABASE_FLAGS if options.databases else ()), *(backup_flags(self.folder) if options.has_backup else ())]
         cluster = Cluster(command_of(options.binary), self.folder, options.nodes, options.embedded, namespaces,
-                          options.mode, library, small, witness=options.witness,
-                          flags=DATABASE_FLAGS if options.databases else ())
+                          options.mode, library, small, witness=options.witness, flags=flags)
         return cluster, capabilities
 
     def build_loads(self, cluster, writers):
@@ -126,6 +131,9 @@ class Run:
             self.nemesis = Nemesis(cluster, rng, self.options.faults, self.log, capabilities)
             for load in loads:
                 load.start()
+            if self.options.has_backup:
+                self.backup = BackupProbe(cluster, self.folder)
+                self.backup.start()
             self.nemesis.run(seconds)
             self.finish(loads)
             leaders = cluster.leaders_seen
@@ -145,6 +153,8 @@ class Run:
             if self.nemesis.converge():
                 for load in loads:
                     load.read_final_state()
+                if self.backup:
+                    self.backup.finish()
         except RuntimeError as error:
             self.nemesis.problems.append(str(error))
 
@@ -157,8 +167,10 @@ class Run:
         print()
         print_operations(operations)
         print()
+        of_databases = read_history(self.databases_path) if self.options.databases else []
+        if self.backup:
+            self.backup.judge(operations, of_databases, findings)
         if self.options.databases:
-            of_databases = read_history(self.databases_path)
             check_databases(of_databases, findings)
             print("in further databases:")
             print_operations(of_databases)

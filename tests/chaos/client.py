@@ -57,8 +57,9 @@ class Connection:
                 self._http.close()
                 raise NotSent(str(error)) from error
         try:
-            content = None if body is None else json.dumps(body).encode()
-            kind = {"Content-Type": "application/json"} if content else {}
+            is_file = isinstance(body, bytes)
+            content = body if body is None or is_file else json.dumps(body).encode()
+            kind = {"Content-Type": "application/octet-stream" if is_file else "application/json"} if content else {}
             self._http.request(method, path, content, {**kind, **(headers or {})})
             response = self._http.getresponse()
             data = response.read()

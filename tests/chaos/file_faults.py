@@ -85,6 +85,17 @@ def catalog_file(situation: Situation) -> Iterator[str]:
     yield harm(situation, host, file, file.name)
 
 
+def cut_power(host: Host, rng: random.Random) -> None:
+    """The cut writes all files anew. A log keeps its empty `lock`, by which a backup tells a node from its copy."""
+    locks = [] if host.volume.path.is_mount() else list(host.volume.path.rglob("lock"))
+    kept = {lock: host.folder / f"{host.name}.lock-{number}" for number, lock in enumerate(locks)}
+    for lock, link in kept.items():
+        link.hardlink_to(lock)
+    host.shim.cut(rng)
+    for lock, link in kept.items():
+        link.replace(lock)
+
+
 @fault(exclusive=True, needs=("shim",))
 def power_cut(situation: Situation) -> Iterator[str]:
     """All nodes or one lose what they have not flushed. They are restarted first, to have their flushes recorded:
@@ -107,7 +118,7 @@ def power_cut(situation: Situation) -> Iterator[str]:
             host.process.kill()  # All at once; kill() waits.
         for host in hosts:
             host.kill()
-            host.shim.cut(rng)
+            cut_power(host, rng)
     for host in hosts:
         host.start()
     for host in hosts:

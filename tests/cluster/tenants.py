@@ -12,6 +12,7 @@ from processes import HTTP_TIMEOUT_S, PATIENCE_S, Cluster, Node, wait_until
 QUICK_STOP = ["--shutdown-delay-ms", "off"]
 # The log is cut every few writes, and databases close between them.
 FORGETFUL = [*QUICK_STOP, "--log-retain-bytes", "20000", "--open-databases", "2", "--database-idle-ms", "200"]
+SIGNS_OF_DAMAGE = ("is quarantined", "cannot be used", "has lost", "not trusted", "is damaged")
 TABLE = "CREATE TABLE item (owner TEXT, number INTEGER, filling BLOB)"
 
 

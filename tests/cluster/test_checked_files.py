@@ -170,7 +170,7 @@ def test_a_damaged_state_reaches_no_backup(make_cluster, tmp_path):
     cluster.flags += ["--backup-to", str(tmp_path / "backups")]
     with shop.repairing(damaged):
         cluster.start()
-        assert wait_until(lambda: list((tmp_path / "backups").rglob("snapshot-*")), PATIENCE_S)
+        assert wait_until(lambda: list((tmp_path / "backups").rglob("manifest-*")), PATIENCE_S)
         shop.compare()
     cluster.stop()
     subprocess.run([BINARY, "restore", "--from", tmp_path / "backups", "--db", tmp_path / "r.db"], check=True,
@@ -304,6 +304,8 @@ def test_a_snapshot_that_is_damaged_while_it_is_lent_is_made_again(make_cluster)
     shop = Shop(make_cluster(flags=PATIENT))
     leader, (first, second) = shop.cluster.leader(), shop.cluster.others(shop.cluster.leader())
     leader.must_write("INSERT INTO tick VALUES (randomblob(1500000))")
+    # The leader is to be the only source.
+    second.terminate()
     first.terminate()
     beside(first, "").unlink()
     shop.cluster.start_node(first, "--snapshot-bytes-per-second", "300000")
@@ -311,6 +313,8 @@ def test_a_snapshot_that_is_damaged_while_it_is_lent_is_made_again(make_cluster)
     assert wait_until(beside(first, "-log.incoming").exists, PATIENCE_S)
     flip_at(lent, lent.stat().st_size - PAGE_BYTES)
     with lent.open("rb") as damaged:
+        shop.cluster.wait_ready(first)
+        second.start()
         shop.cluster.wait_ready().check_equal()
         assert os.fstat(damaged.fileno()).st_nlink == 0
     assert repairs_of(second) == 0

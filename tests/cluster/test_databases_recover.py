@@ -212,3 +212,21 @@ def test_an_interrupted_recovery_is_finished_and_the_other_copies_move_aside(mak
     cluster.start()
     tenants.add()
     tenants.check_equal()
+
+
+def test_missing_files_do_not_prove_that_there_was_only_main(make_cluster):
+    cluster = make_cluster(1, QUICK_STOP)
+    [node] = cluster
+    cluster.stop()
+    catalog_of(node).unlink(missing_ok=True)
+    assert keep(cluster, node).returncode == 0, "the whole log proves it"
+    Tenants(cluster.start(), "a")
+    cluster.stop()
+    assert keep(cluster, node).returncode == 0
+    catalog_of(node).unlink()
+    shutil.rmtree(directory_of(node))
+    with_cut_log = keep(cluster, node)
+    remove_log(node)
+    for refused in (with_cut_log, keep(cluster, node)):
+        assert refused.returncode == 1 and "--only-main. Nothing was changed" in refused.stderr, refused
+    assert keep(cluster, node, "--only-main").returncode == 0

@@ -94,7 +94,8 @@ def has_byte(node, number, offset, byte):
 
 
 def repairs_of(node):
-    return node.log_path.read_text().count(f"info Node {node.name} installs a snapshot")
+    repair = rf"info (?:database [^:]*: )?Node {node.name} installs a snapshot"
+    return len(re.findall(repair, node.log_path.read_text()))
 
 
 def choose(cluster, role):

@@ -193,15 +193,18 @@ def test_an_entry_that_the_others_turn_out_to_have_no_room_for_blocks_nothing(ma
     assert wait_until(lambda: cluster["n1"].request("POST", "/v1/cluster/verify").json().get("equal"), PATIENCE_S)
 
 
-@pytest.mark.parametrize("responds", [False, True], ids=["down", "waiting for a snapshot"])
-def test_full_disks_do_not_keep_the_log_for_a_node_that_is_away(make_small_cluster, responds):
+@pytest.mark.parametrize("responds, fuller, refusals", [(False, "n1", (507,)), (True, "n1", (507,)), (False, "n2", (507, 503))],
+                         ids=["down", "waiting for a snapshot", "the follower is full first"])
+def test_full_disks_do_not_keep_the_log_for_a_node_that_is_away(make_small_cluster, responds, fuller, refusals):
+    """An entry that only the leader has room for waits until the log is dropped, which may be after its deadline."""
     cluster = make_small_cluster()
+    (cluster[fuller].volume.path / "filler").write_bytes(bytes(2_000_000))
     assert wait_until(lambda: cluster["n1"].write(INSERT).status_code == 507, PATIENCE_S)
     cluster["n3"].kill()
     if responds:
         cluster["n3"].volume.wipe()
         cluster.start_node(cluster["n3"])
-    change_rows(cluster, 300)  # 30 MB, which is more than there is room for
+    change_rows(cluster, 300, refusals)  # 30 MB, which is more than there is room for
 
 
 def test_full_disks_do_not_keep_the_log_for_a_snapshot_that_cannot_be_received(make_small_cluster):

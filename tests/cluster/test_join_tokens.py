@@ -68,9 +68,21 @@ def test_an_expired_or_revoked_token_is_refused(site):
     line = site.must("quorate cluster token --expires-in 1")
     time.sleep(1.1)
     check_refused(site, line, "has expired")
+    assert token_of(line).split("_")[1] not in site.must("quorate token list")
     line = site.must("quorate cluster token")
     site.must(f"quorate token revoke {token_of(line).split('_')[1]}")
     check_refused(site, line, "altered or revoked")
+
+
+def test_a_token_is_listed_until_it_is_used(site):
+    line = site.must("quorate cluster token")
+    _, token_id, _, secret = token_of(line).split("_", 3)
+    assert f"{token_id} (join token) adds a node (until 20" in site.must("quorate token list")
+    assert secret not in site.request("GET", "/v1/tokens").text
+    node = redeem(site, line).json()["node"]
+    site.must(f"quorate cluster token --replace {node}")
+    listed = site.must("quorate token list")
+    assert token_id not in listed and f"(join token) replaces {node} " in listed
 
 
 def test_of_many_machines_with_one_token_one_gets_in(site):

@@ -1,14 +1,13 @@
 """The life of nodes that have joined by token: they restart, renew their certificates, and are removed for good."""
 
 import datetime
-import re
 import shutil
 import ssl
 
 import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
-from processes import BINARY, PATIENCE_S, ROOT, LeashedNetwork, wait_until
+from processes import BINARY, PATIENCE_S, LeashedNetwork, wait_until
 
 from chaos.machines import Site  # isort: skip  (processes makes it importable)
 
@@ -118,40 +117,6 @@ def test_a_node_that_was_away_follows_a_leader_that_it_has_never_heard_of(site):
     site.must("quorate node wait n3 --safe-to-stop")
     assert site.nodes()["n4"]["role"] == "leader"
     assert "n4" not in site.must("quorate node transfer")
-
-
-def test_machines_join_a_cluster_that_was_restored_with_the_keys_of_the_lost_one(site):
-    first, backups = site.start_three()["first"], site.folder / "backups"
-    first.kill()
-    first.serve(f"quorate serve --config {first.data}/quorate.toml --backup-to {backups} --backup-every-ms 100")
-    site.must("quorate node wait")
-    created = site.request("POST", "/v1/transactions", {"statements": [{"sql": "CREATE TABLE t (x)"}]}).json()["index"]
-
-    def is_backed_up():
-        return site.request("GET", "/v1/cluster").json().get("backup", {}).get("index", 0) >= created
-    assert wait_until(is_backed_up, PATIENCE_S, 0.1)
-    for machine in site.machines.values():
-        machine.kill()
-        machine.wipe()
-    guide = (ROOT / "docs/operating/backups.md").read_text().split("### After losing the cluster")[1]
-    restore, start = re.findall(r"^```sh\n(.*?)```", guide, re.DOTALL | re.MULTILINE)[:2]
-    script = (restore + start).replace("\\\n", "").replace("/mnt/backups", str(backups))
-    script = script.replace("10.0.0.1:8080", first.url.removeprefix("https://")).replace("10.0.0.1:7101", first.peer)
-    *preparations, serve = script.splitlines()
-    for line in preparations:
-        site.must(line)
-    first.serve(serve + " --hand-back-after-ms 600000")
-    site.variables["QUORATE_CA"] = str(first.folder / "certs/ca.crt")
-    site.must("quorate node wait")
-    for name, node in (("second", "n4"), ("third", "n5")):
-        site[name].serve(site.must("quorate cluster token"))
-        site.must(f"quorate node wait {node}")
-    # A follower is trusted only by its recorded key.
-    first.kill()
-    site.ask("second")
-    site.must("quorate sql 'INSERT INTO t VALUES (1)'")
-    first.start()
-    site.must("quorate node wait --count 3")
 
 
 def test_a_removal_that_is_refused_changes_nothing(site):

@@ -25,7 +25,7 @@ def test_the_backup_has_every_acknowledged_write(make_cluster, tmp_path, leader_
     target = tmp_path / "backups"
     cluster = make_cluster(flags=[*PATIENT, "--backup-to", str(target), "--backup-every-ms", "600000"])
     leader = cluster.wait_leader("n1")
-    assert wait_until(lambda: list(target.rglob("snapshot-*")), PATIENCE_S)
+    assert wait_until(lambda: list(target.rglob("manifest-*")), PATIENCE_S)
     leader.must_write("CREATE TABLE t (id INTEGER PRIMARY KEY)")
     with ThreadPoolExecutor(3) as clients:
         written = clients.map(write_until_stopped, cluster)

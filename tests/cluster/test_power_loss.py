@@ -135,6 +135,25 @@ def test_a_missing_flush_is_noticed(make_powered, forgets):
     node.kill()
 
 
+@pytest.mark.parametrize("forgets", ["", "data.db"])
+def test_pages_that_bypass_the_wal_are_flushed(make_powered, forgets):
+    """With its negative control."""
+    cluster = make_powered(1)
+    [node] = cluster
+    cluster.stop()
+    cut_power(cluster, Unlucky())
+    node.shim.forgets = forgets
+    cluster.start().leader().must_write("CREATE TABLE large AS SELECT printf('%.2000000c', 'x') AS text")
+    write_while_all_run(cluster, [])
+    cut_power(cluster, Unlucky())
+    node.start()
+    if forgets:
+        node.wait_log("not trusted")
+    else:
+        assert cluster.wait_ready().leader().rows("SELECT length(text) FROM large") == [[2_000_000]]
+    node.kill()
+
+
 def test_a_cut_keeps_hard_links(library, tmp_path):
     """While a snapshot is installed, it is the same file as the database, and the next start relies on that."""
     data = tmp_path / "data"

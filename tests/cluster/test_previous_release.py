@@ -185,6 +185,8 @@ def test_a_backup_restores_moments_on_both_sides_of_the_switch(make_old, tmp_pat
     backups = tmp_path / "backups"
     cluster = make_old(flags=["--backup-to", backups, "--backup-every-ms", "100"])
     cluster.leader().must_write(*FILL)
+    # The backup reaches back only to its first snapshot.
+    assert wait_until(lambda: list(backups.glob("*/snapshot-*")), PATIENCE_S), cluster.log_tails()
     moments = {}
     for rows, name in ((40, "n3"), (30, "n2"), (20, "n1"), (10, None)):
         moments[rows] = cluster.wait_writable(cluster["n2"], f"DELETE FROM item WHERE id > {rows}")["index"]

@@ -94,13 +94,13 @@ def test_killing_the_leader_in_the_middle_leaves_all_of_it_or_nothing(make_clust
     print("answers:", [answer.status_code for answer in answers])
 
 
-def test_a_read_that_a_restore_interrupts_is_told_so(make_cluster):
+def test_a_waiting_read_outlasts_a_restore(make_cluster):
     cluster = make_cluster(3)
-    cluster["n1"].must_write("CREATE TABLE t (a)")
+    index = cluster["n1"].must_write("CREATE TABLE t (a)")["index"]
     content = cluster["n1"].request("GET", "/v1/backup").content
-    query = {"sql": "SELECT 1", "consistency": "local", "min_index": 1_000_000, "timeout_ms": 30_000}
+    query = {"sql": "SELECT 1", "consistency": "local", "min_index": index + 6, "timeout_ms": 30_000}
     with concurrent.futures.ThreadPoolExecutor() as pool:
         read = pool.submit(cluster["n2"].request, "POST", "/v1/query", query, timeout_s=60)
         while not concurrent.futures.wait([read], timeout=0.3).done:
             restore(cluster["n1"], content)
-    assert read.result().json()["code"] == "node_unavailable"
+    assert read.result().json().get("rows") == [[1]], read.result().text

@@ -55,8 +55,9 @@ def test_rows_keys_history_and_backup_continue(make_cluster, last_release, tmp_p
                            start=False)
     start_all(cluster, [last_release] * 3).leader().must_write(*FILL)
     assert cluster["n1"].request("PUT", "/v1/history", {"tables": ["item"]}).ok
-    first = send_keyed(cluster["n2"])
     # The backup reaches back only to its first snapshot.
+    wait_backed_up(cluster, 1)
+    first = send_keyed(cluster["n2"])
     wait_backed_up(cluster, first)
     with Load(cluster, timeout_ms=30_000) as load:
         for name in order.split():
@@ -82,7 +83,10 @@ def test_rows_keys_history_and_backup_continue(make_cluster, last_release, tmp_p
 @pytest.mark.parametrize("joins", ["old", "new"])
 def test_a_node_of_one_release_takes_a_restore_from_the_other(make_cluster, last_release, joins):
     ours, theirs = (BINARY, last_release) if joins == "old" else (last_release, BINARY)
-    cluster = start_all(make_cluster(2, flags=PATIENT, start=False), [ours, ours])
+    cluster = start_all(make_cluster(2, flags=PATIENT, start=False), [last_release, ours])
+    # A cluster that this release bootstraps alone admits no earlier one.
+    if joins == "old":
+        upgrade(cluster, cluster["n1"])
     cluster.leader().must_write(*FILL)
     backup = cluster["n1"].request("GET", "/v1/backup").content
     joining = cluster.add("n3")
@@ -133,15 +137,15 @@ def test_both_releases_keep_one_history_while_tables_move(make_cluster: Any, las
 
 
 def test_the_first_volume_waits_for_every_node(make_cluster: Any, last_release: pathlib.Path) -> None:
-    cluster = start_all(make_cluster(flags=PATIENT, start=False), [last_release, BINARY, BINARY])
-    old, new = cluster["n1"], cluster["n2"]
+    cluster = start_all(make_cluster(flags=PATIENT, start=False), [BINARY, BINARY, last_release])
+    old, new = cluster["n3"], cluster["n2"]
 
     def create() -> Any:
         return new.session.post(new.url + "/db/files/v1/volume?timeout_ms=2000", data=bytes(2), timeout=60,
                                 headers={"Content-Type": "application/octet-stream"})
 
     assert wait_until(lambda: new.request("PUT", "/v1/databases/files", {}).status_code in (201, 409), PATIENCE_S)
-    for leader, refusal in ((old, "The leader runs an earlier release"), (new, "Node n1 runs an earlier one")):
+    for leader, refusal in ((old, "The leader runs an earlier release"), (new, "Node n3 runs an earlier one")):
         def is_refused(name: str = leader.name, words: str = refusal) -> bool:
             new.request("POST", "/v1/cluster/leader", {"node": name})
             response = create()
@@ -165,3 +169,27 @@ def test_the_first_volume_waits_for_every_node(make_cluster: Any, last_release: 
     late.binary = last_release
     late.start(late.command("--join", new.peer))
     late.wait_log("cannot store this cluster's volumes")
+
+
+def test_a_cluster_goes_back_with_its_backup(make_cluster: Any, last_release: pathlib.Path,
+                                             tmp_path: pathlib.Path) -> None:
+    place = tmp_path / "backups"
+    flags = [*PATIENT, "--backup-to", place, "--backup-every-ms", "50", "--backup-snapshot-every-ms", "300"]
+    cluster = make_cluster(1, flags=flags, start=False)
+    has_databases = " 0.3." not in " " + subprocess.check_output([last_release, "--version"], text=True)
+    for count, binary in enumerate((last_release, BINARY, last_release), 1):
+        node = start_all(cluster, [binary]).leader()
+        statements = [{"sql": "CREATE TABLE IF NOT EXISTS t (a)"}, {"sql": "INSERT INTO t VALUES (1)"}]
+        assert not has_databases or count > 1 or node.request("PUT", "/v1/databases/shop", {}).ok
+        for prefix in ("", "/db/shop")[:1 + has_databases]:
+            index = node.request("POST", prefix + "/v1/transactions", {"statements": statements}).json()["index"]
+        wait_backed_up(cluster, index)
+        former = node.log().count("a snapshot of")
+        assert wait_until(lambda node=node, former=former: node.log().count("a snapshot of") > former + 1, PATIENCE_S)
+        assert node.terminate() == 0
+        for name, reader in (("old", last_release), ("new", BINARY)):
+            target = tmp_path / f"{name}{count}"
+            subprocess.run([reader, "restore", "--from", place, "--db", target / "r.db"], check=True)
+            counts = [sqlite3.connect(file).execute("SELECT count(*) FROM t").fetchone()
+                      for file in target.rglob("*.db")]
+            assert counts == [(count,)] * (1 + has_databases)

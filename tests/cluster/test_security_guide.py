@@ -1,4 +1,4 @@
-"""docs/operating/security.md is true: its commands lead from a clone to a cluster with TLS and two users."""
+"""docs/operating/certificates.md is true: its commands lead from a clone to a cluster with TLS and two users."""
 
 import os
 import random
@@ -24,7 +24,7 @@ def free_tens():
 
 
 def test_the_commands_of_the_guide(tmp_path):
-    blocks = re.findall(r"^```sh\n(.*?)^```\n", (ROOT / "docs/operating/security.md").read_text(), re.DOTALL | re.MULTILINE)
+    blocks = re.findall(r"^```sh\n(.*?)^```\n", (ROOT / "docs/operating/certificates.md").read_text(), re.DOTALL | re.MULTILINE)
     assert len(blocks) == 2
     script = "".join(blocks)
     assert script.startswith("./dev build && PATH=$PWD/build/release:$PATH\n")

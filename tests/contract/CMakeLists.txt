@@ -22,6 +22,7 @@ add_executable(contract_tests
   postgres/copy_test.cpp
   postgres/text_test.cpp
   sqlite/authorizer_test.cpp
+  sqlite/batch_group_test.cpp
   sqlite/bounded_functions_test.cpp
   sqlite/checked_pages_test.cpp
   sqlite/checkpoint_test.cpp
@@ -29,9 +30,11 @@ add_executable(contract_tests
   sqlite/constraint_test.cpp
   sqlite/deep_sql_test.cpp
   sqlite/durability_test.cpp
+  sqlite/edit_log_test.cpp
   sqlite/ended_request_test.cpp
   sqlite/foreign_test.cpp
   sqlite/history_test.cpp
+  sqlite/large_values_test.cpp
   sqlite/limits_test.cpp
   sqlite/lineage_test.cpp
   sqlite/mapping_guard_test.cpp
@@ -52,7 +55,7 @@ add_executable(contract_tests
   sqlite/page_damage_test.cpp
   sqlite/statement_test.cpp
 )
-target_link_libraries(contract_tests PRIVATE quorate_engines SQLiteCpp SQLite::SQLite3 engine_main)
+target_link_libraries(contract_tests PRIVATE quorate_engines SQLiteCpp SQLite::SQLite3 PkgConfig::XXHASH engine_main)
 set(sqlite_cases *contract/sqlite/*)
 add_test(NAME contract COMMAND contract_tests --source-file-exclude=${sqlite_cases})
 set_tests_properties(contract PROPERTIES ENVIRONMENT QUORATE_TEST_POSTGRES=)

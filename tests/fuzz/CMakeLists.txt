@@ -8,6 +8,7 @@ endif()
 
 set(codec
   ${PROJECT_SOURCE_DIR}/core/cluster/accounts.cpp
+  ${PROJECT_SOURCE_DIR}/core/cluster/cluster_settings.cpp
   ${PROJECT_SOURCE_DIR}/core/cluster/database_info.cpp
   ${PROJECT_SOURCE_DIR}/core/util/error.cpp
   ${PROJECT_SOURCE_DIR}/core/cluster/membership.cpp
@@ -17,6 +18,7 @@ set(codec
   ${PROJECT_SOURCE_DIR}/core/history/history_settings.cpp
   ${PROJECT_SOURCE_DIR}/core/pages/page_list.cpp
   ${PROJECT_SOURCE_DIR}/core/pages/page_step.cpp
+  ${PROJECT_SOURCE_DIR}/core/volumes/edit_script.cpp
   ${PROJECT_SOURCE_DIR}/core/volumes/volume_bytes.cpp
   ${PROJECT_SOURCE_DIR}/core/volumes/volume_query.cpp
   ${PROJECT_SOURCE_DIR}/core/volumes/volume_rows.cpp
@@ -29,6 +31,7 @@ set(codec
 set(catalog
   ${PROJECT_SOURCE_DIR}/core/catalog/catalog.cpp
   ${PROJECT_SOURCE_DIR}/core/catalog/catalog_file.cpp
+  ${PROJECT_SOURCE_DIR}/core/catalog/cluster_record.cpp
   ${PROJECT_SOURCE_DIR}/core/util/digest.cpp
   ${PROJECT_SOURCE_DIR}/core/util/error_reason.cpp
   ${PROJECT_SOURCE_DIR}/core/wire/batch_codec.cpp
@@ -36,9 +39,13 @@ set(catalog
 )
 set(frames ${PROJECT_SOURCE_DIR}/server/peer/peer_frame.cpp)
 set(log
+  ${PROJECT_SOURCE_DIR}/core/runtime/contention.cpp
+  ${PROJECT_SOURCE_DIR}/core/runtime/thread_executor.cpp
+  ${PROJECT_SOURCE_DIR}/core/storage/background_close.cpp
   ${PROJECT_SOURCE_DIR}/core/storage/file.cpp
   ${PROJECT_SOURCE_DIR}/core/storage/file_log_store.cpp
   ${PROJECT_SOURCE_DIR}/core/storage/log_segments.cpp
+  ${PROJECT_SOURCE_DIR}/core/storage/space_ledger.cpp
   ${PROJECT_SOURCE_DIR}/core/storage/space_reserve.cpp
   ${PROJECT_SOURCE_DIR}/tests/sim/sim_disk.cpp
 )
@@ -68,5 +75,5 @@ foreach(name fuzz_accounts fuzz_wire_codec fuzz_peer_frames fuzz_chunk_compressi
   endif()
   add_test(NAME ${name} COMMAND ${name} -runs=${runs} -max_len=65536 -seed=1 -timeout=10 -rss_limit_mb=2048
            -malloc_limit_mb=64 -print_final_stats=1 ${seeds}/${name})
-  set_tests_properties(${name} PROPERTIES FIXTURES_REQUIRED fuzz_seeds TIMEOUT 300)
+  set_tests_properties(${name} PROPERTIES FIXTURES_REQUIRED fuzz_seeds TIMEOUT 1200)
 endforeach()

@@ -212,6 +212,7 @@ inline std::vector<MessageBody> sample_calls() {
            DatabasesCall{
                {.name = "a", .after = "b", .limit = 3, .ids = std::vector<DatabaseId>{7, 8}}},
            MountsCall{.report = MountReport{.id = 1, .host = "h", .locks = {"shop"}}, .id = 2},
+           SettingsCall{{{"backup-to", "here"}, {"jwt-keys", std::nullopt}}},
            WriteCall{.transaction = sample_commands()}}) {
     bodies.push_back(Call{.id = 1,
                           .term = 2,

@@ -3,6 +3,7 @@
 
 #include <sys/stat.h>
 
+#include "core/volumes/edit_script.hpp"
 #include "core/volumes/volume_query.hpp"
 #include "core/volumes/volume_step.hpp"
 
@@ -20,10 +21,13 @@ inline std::vector<Change> sample_volume_changes() {
 
 inline std::vector<std::string> sample_volume_messages() {
   const VolumeState state{1, 2, 3, 4, 5, 6, 7, {8, 9, "host"}, true, false};
+  std::string script;
+  append_splice(script, 7, "new bytes of a block", {{3, kBlockBytes - 4}, "old bytes of a block"});
   return {
       encode(VolumeStep{CreateStep{true}}),
       encode(VolumeStep{TakeStep{state.owner, 1, 2, true}}),
       encode(VolumeStep{CommitStep{1, 2, 3, true, sample_volume_changes()}}),
+      encode(VolumeStep{CommitStep{1, 2, 3, false, {EditRow{{2, 5}, 6, script}}}}),
       encode(VolumeStep{ReleaseStep{1}}),
       encode(VolumeStep{MoveStep{1}}),
       encode(VolumeStep{CollectStep{}}),

@@ -4,7 +4,7 @@ finds out why."""
 import pathlib
 
 from . import __main__ as driver
-from . import episode
+from . import episode, reduction
 
 FAKE = pathlib.Path(__file__).with_name("fake_server.py")
 
@@ -27,9 +27,28 @@ def fuzz(folder, minutes):
             "--folder",
             str(folder),
             "--reduce-seconds",
-            "30",
+            "400",
         ]
     )
+
+
+def stop_reducing_at_a_quarter(monkeypatch):
+    """How far a reduction gets in a given time depends on the machine's load."""
+    run = reduction.Reduction.run
+
+    def run_until_short(self, all_steps):
+        replay = self.replay
+
+        def watched(steps):
+            finding = replay(steps)
+            if finding and finding.kind == self.kind and 4 * len(repr(steps)) < len(repr(all_steps)):
+                self.deadline = 0
+            return finding
+
+        self.replay = watched
+        return run(self, all_steps)
+
+    monkeypatch.setattr(reduction.Reduction, "run", run_until_short)
 
 
 def test_a_sound_server_passes(tmp_path, capsys):
@@ -40,10 +59,11 @@ def test_a_sound_server_passes(tmp_path, capsys):
 def test_a_difference_is_found_and_reduced(tmp_path, monkeypatch):
     monkeypatch.setenv("FAKE_SQL_FAULT", "1")
     monkeypatch.setattr(episode, "VERIFY_EVERY_S", 0.2)
+    stop_reducing_at_a_quarter(monkeypatch)
     assert fuzz(tmp_path, 2) == 1
     [script] = tmp_path.glob("*/script.sql")
     text = script.read_text()
-    assert "CREATE TABLE" in text, text
+    assert "CREATE TABLE" in text or "CREATE VIRTUAL TABLE" in text, text
     steps, all_steps = script.with_name("steps.jsonl"), script.with_name("all-steps.jsonl")
     assert steps.stat().st_size < all_steps.stat().st_size / 2
     assert (

@@ -11,7 +11,7 @@ from mounts import PATIENCE_S, TESTS, post, quorate, rows, wait_until, write
 
 ADD_ROWS = ("WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 300) "
             "INSERT INTO t SELECT 1, zeroblob(900) FROM n")
-MANUAL = " ".join((TESTS.parent / "docs/start/mount.md").read_text().split())
+MANUAL = " ".join((TESTS.parent / "docs/reference/mounts.md").read_text().split())
 
 
 def run(*command):

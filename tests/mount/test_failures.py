@@ -262,6 +262,8 @@ def test_a_schema_that_an_application_breaks_takes_no_node_down(cluster, name, m
     application.run("BEGIN", *(f"CREATE TABLE t{number} ({'a' * 500})" for number in range(1, 30)), "COMMIT", breaking)
     assert "A mount has written what SQLite cannot read" in write(cluster, name, "INSERT INTO t1 VALUES (1)").text
     assert not post(cluster, name, "/v1/query", {"sql": "SELECT * FROM t1"}).ok
+    # That failure also causes a comparison, but at an unknown time.
+    post(cluster, name, "/v1/cluster/verify", {"timeout_ms": 60_000})
     # Most of these nodes have not opened a reader yet.
     for node in cluster:
         other = mount(urls=node.url)

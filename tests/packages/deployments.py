@@ -56,7 +56,7 @@ def follow_kubectl(guide, folder):
 def cluster_secret(folder, backup_variables=""):
     """Returns the directory of the Secret `quorate`. The others are beside it."""
     (folder / "backup.env").write_text(backup_variables, encoding="utf-8")
-    secret = follow_kubectl("operating/deployments.md", folder) / "quorate"
+    secret = follow_kubectl("operating/kubernetes.md", folder) / "quorate"
     assert not (secret / "ca.key").exists()
     for path in secret.iterdir():
         path.chmod(0o440)

@@ -36,11 +36,8 @@ def test_the_configuration_has_no_mistakes():
     assert 'data-dir = "/var/lib/quorate"' in done.stdout
 
 
-def test_the_unit_may_write_the_guides_backup_directory(tmp_path):
-    creation, setting, _ = commands_in("operating/deployments.md", "backup-to").splitlines()
+def test_the_unit_may_write_the_guides_backup_directory():
+    creation, _, setting = commands_in("operating/deployments.md", "backup-to").splitlines()
     directory = creation.split()[-1]
     assert f"\nReadWritePaths=-{directory}\n" in (FILES / "quorate.service").read_text(encoding="utf-8")
-    config = tmp_path / "quorate.toml"
-    config.write_text((FILES / "quorate.toml").read_text() + shlex.split(setting)[1] + "\n")
-    checked = subprocess.run([BINARY, "config", "check", "--config", config], capture_output=True, text=True, check=True)
-    assert f'backup-to = "{directory}"' in checked.stdout
+    assert shlex.split(setting) == ["quorate", "config", "set", "backup-to", directory]

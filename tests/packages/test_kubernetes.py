@@ -22,7 +22,7 @@ from chaos.hosts import wait_until
 sys.path.append(str(ROOT / "tests/api"))
 from s3_server import BUCKET, KEY, SECRET, s3_server
 
-GUIDE = "operating/deployments.md"
+GUIDE = "operating/kubernetes.md"
 OBJECTS = kubernetes_objects()
 POD = OBJECTS["StatefulSet", "quorate"]["template"]
 (CONTAINER,) = POD["spec"]["containers"]

@@ -145,7 +145,8 @@ def embedded_restored(recording: Recording) -> None:
     """Killed during a restore. n1 has the restored database, n2 has it ready to install, and n3 has it in its log."""
     cluster = recording.cluster
     recording.begin()
-    backup = recording.download_backup()
+    # A node copies only a file that is longer than its pages, and n3 is to stop at that copy.
+    backup = recording.download_backup() + bytes(65_536)
     cluster["all"].write("DELETE FROM stock", "DROP TABLE reading")
     [log] = [lock.parent for lock in cluster.directory.glob("n3/*/lock")]
     # A directory where the node wants to put a file stops it at that step.

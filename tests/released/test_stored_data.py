@@ -7,6 +7,8 @@ import shop
 from deployment import BINARY, PATIENCE_S, environment
 from stored import FIXTURES
 
+VERSIONS = {"2aa78ee": "0.1", "661975b": "0.2", "de06dacc": "0.3", "fde1d31b": "0.4"}
+
 
 @pytest.mark.parametrize("fixture", FIXTURES)
 def test_everything_is_there_and_the_cluster_continues(unpack, fixture):
@@ -26,6 +28,7 @@ def test_everything_is_there_and_the_cluster_continues(unpack, fixture):
     cluster.stop()
     cluster.start()
     cluster.check_all()
+    assert cluster.first().call("GET", "/v1/settings/compatibility")["value"] == VERSIONS[fixture.split("/")[0]]
     cluster.stop()
 
 

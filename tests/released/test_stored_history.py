@@ -51,6 +51,8 @@ def test_the_encrypted_backup_is_restored(unpack, fixture, target):
     index, rows = (cluster.manifest["moments"][0][field] for field in ("index", "rows"))
     if target == "continued":
         cluster.start(*HISTORY_FLAGS)
+        # A copy gets a new backup, which reaches back only to its first snapshot.
+        cluster.wait_backed_up(1)
         server = cluster.first()
         index = server.write("DELETE FROM stock")["index"]
         rows = {sql: server.rows(sql) for sql in shop.QUERIES}

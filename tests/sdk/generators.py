@@ -1,4 +1,4 @@
-"""`./dev generators`: makes each client of docs/guides/sdk.md from openapi.yaml, compiles it with its example, and runs that
+"""`./dev generators`: makes each client of docs/guides/generated-clients.md from openapi.yaml, compiles it with its example, and runs that
 against three processes. Prints a table of what worked."""
 
 import re

@@ -1,4 +1,4 @@
-"""How each client is generated from openapi.yaml and built together with its example in docs/guides/sdk, as docs/guides/sdk.md tells
+"""How each client is generated from openapi.yaml and built together with its example in docs/guides/sdk, as docs/guides/generated-clients.md tells
 users to do it. Everything happens in copies under build/sdk; what is downloaded is kept."""
 
 import functools
@@ -34,6 +34,7 @@ COMMANDS = {
     "oapi-codegen": "go run github.com/oapi-codegen/oapi-codegen/v2/cmd/oapi-codegen@v2.9.0 "
                     "-generate types,client -package quorate -o quorate/client.go openapi.yaml",
     "openapi-fetch": "npx openapi-typescript openapi.yaml -o quorate.d.ts",
+    "openapi-python-client": "openapi-python-client generate --path openapi.yaml --meta none",
 }
 
 
@@ -132,10 +133,19 @@ def build_openapi_fetch(folder):
     return ["node", folder / "dist/example.js"]
 
 
+def build_openapi_python_client(folder):
+    programs = TOOLS / "sdk-openapi-python-client/bin"
+    if not (programs / "openapi-python-client").exists():
+        run("/usr/bin/python3", "-m", "venv", programs.parent, cwd=folder)
+        run(programs / "pip", "install", "--quiet", "openapi-python-client==0.29.1", cwd=folder)
+    run(*COMMANDS["openapi-python-client"].split(), cwd=folder, PATH=f"{programs}:{os.environ['PATH']}")
+    return [programs / "python", folder / "example.py"]
+
+
 BUILDERS = {
     "typescript": build_typescript, "python": build_python, "go": build_go, "java": build_java, "rust": build_rust,
     "csharp": build_csharp, "oapi-codegen": build_oapi_codegen, "openapi-fetch": build_openapi_fetch,
-    "progenitor": build_rust,
+    "progenitor": build_rust, "openapi-python-client": build_openapi_python_client,
 }
 
 

@@ -51,7 +51,7 @@ const KINDS = {
     const parts = await client.batch(["id = 0", "id > 0"].map((it) => `SELECT sum(balance) FROM account WHERE ${it}`), "read");
     expect(parts[0].rows[0][0] + parts[1].rows[0][0] === 0, "the sum of all balances");
   }],
-  // Its results do not change. One whose results have changed cannot outlive its node: docs/operating/proxies.md.
+  // Its results do not change. One whose results have changed cannot outlive its node: docs/reference/proxies.md.
   "read transaction": [0, () => inTransaction("read", async (transaction) => {
     for (let i = 0; i < 2; i++) {
       const { rows } = await transaction.execute("SELECT sum(balance) FROM account");

@@ -48,7 +48,7 @@ class Example:
 
 
 def test_the_page_shows_the_tested_commands():
-    page = (languages.ROOT / "docs/guides/sdk.md").read_text()
+    page = (languages.ROOT / "docs/guides/generated-clients.md").read_text()
     assert [command for command in [*languages.OPTIONS.values(), *languages.COMMANDS.values()] if command not in page] == []
 
 

@@ -4,6 +4,7 @@ add_executable(quorate-sim
   campaign.cpp
   checks.cpp
   clients.cpp
+  cluster_state.cpp
   controls.cpp
   deadly_requests.cpp
   main.cpp

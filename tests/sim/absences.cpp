@@ -1,7 +1,6 @@
 // Nodes that are away for a long time, or for good. The remaining ones must be able to continue.
 #include <algorithm>
 
-#include "core/replica/witnessed_log.hpp"
 #include "tests/sim/world.hpp"
 
 namespace quorate::sim {
@@ -45,7 +44,7 @@ void World::check_loss_during_catch_up() {
   const Membership& members = *committed_membership();
   const bool keeps_little = limits_.witness_retain_bytes < CoreLimits{}.witness_retain_bytes;
   if (lost == nullptr || members.voters() != 3 || !is_whole() || keeps_little ||
-      !must_catch_up_by_log(members))
+      !members.has_databases || std::ranges::none_of(members.members, &Member::witness))
     return;
   const auto found = std::ranges::find_if(hosts_, [&](const auto& host) {
     return host.get() != lost && host->node && members.has_voter(host->config.id);
@@ -59,6 +58,10 @@ void World::check_loss_during_catch_up() {
   const bool repairs = away.repairs = scheduler_.random.chance(500);
   start(away);
   const auto has_moved = [&] { return repairs ? !away.repairs : away.log.base.index > last; };
+  // The snapshot gets a head start on the log.
+  away.log.is_full = repairs;
+  run_until_true(has_moved, kSecond);
+  away.log.is_full = false;
   if (!run_until_true(has_moved, 5 * kSecond) || leader() != lost) return;
   crash(*lost, false);
   expect_writes("although the witness has everything");
@@ -73,7 +76,6 @@ void World::check_removal_from_two() {
   Host* const removed = leader();
   if (removed == nullptr || committed_membership()->voters() != 2 || !is_whole()) return;
   const Index last = removed->log.last_index();
-  for (const auto& other : hosts_) network_.cut(removed->config.id, other->config.id);
   coordinator_of(*removed).change_member(
       {.member = {.id = removed->config.id}, .remove = true},
       {.deadline = deadline_at(scheduler_.now_us() + kSecond)},
@@ -87,8 +89,8 @@ void World::check_removal_from_two() {
     });
   };
   run_until_true(has_entry, kSecond / 2);
+  network_.lose_in_flight_from(removed->config.id);
   if (is_up(*removed)) crash(*removed, true);
-  network_.heal();
   expect_writes("although both of two nodes are up");
   check_membership();
 }

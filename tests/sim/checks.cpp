@@ -21,6 +21,17 @@ void World::check_step() {
   }
 }
 
+// A node that forgets its vote in a crash can elect a second leader.
+void World::check_vote(const Message& message) {
+  const auto* vote = std::get_if<VoteReply>(std::get_if<RaftBody>(&message.body));
+  if (vote == nullptr || vote->pre || !vote->granted) return;
+  for (const auto& host : hosts_) {
+    // The sender would take an exception for a failure of its log.
+    if (host->config.id == message.from && host->log.hard_state.term < vote->term)
+      later(0, [id = message.from] { throw Violation(id + " has sent a vote before storing it"); });
+  }
+}
+
 void World::check_view(Host& host) {
   const std::uint64_t published = host.views_published();
   if (published == host.checked_views) return;
@@ -82,6 +93,7 @@ void World::check_applied(Host& host) {
       memberships_[index] = parse_membership(*entry.payload).value();
   }
   host.checked_applied = applied;
+  if (has_databases_) check_logins(host);
   if (host.node->leads() && std::exchange(host.strikes_on_apply, false)) {
     later(scheduler_.random.between(0, 1'000), [this, &host] { strike(host); });
   }

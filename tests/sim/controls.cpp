@@ -21,6 +21,8 @@ namespace {
 // log_epoch_test.cpp and lane_rules_test.cpp.
 constexpr std::array kControlledByHand{
     Rule::conflict_hint,
+    Rule::confirm_leadership_for_reads,
+    Rule::drop_stale_replies,
     Rule::speak_only_as_owner,
     Rule::vote_without_own_view,
     Rule::pre_vote_tells_true_term,
@@ -41,7 +43,6 @@ constexpr std::array kControlledByHand{
     Rule::notice_lost_shelf,
     Rule::wait_for_own_proposals,
     Rule::keep_outcomes_when_closed,
-    Rule::follow_cluster_entries,
 };
 
 struct Noticed {

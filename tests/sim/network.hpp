@@ -2,6 +2,7 @@
 // both directions.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <set>
 #include <string>
@@ -43,6 +44,8 @@ class Network final : public Transport {
   // Its reports arrive as if it ran release 0.3. Empty for none.
   NodeId former_release;
   std::uint64_t sent = 0;
+  // Sees each message as it leaves its node.
+  std::function<void(const Message&)> on_send;
 
  private:
   void deliver_later(Message message);

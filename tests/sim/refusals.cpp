@@ -95,7 +95,9 @@ void World::check_sleeping_leader() {
   Host* former = leader();
   if (embedded_ || committed_membership()->voters() < 3 || former == nullptr) return;
   const std::int64_t wakes_us = scheduler_.now_us() + 5 * longest_election_timeout_us();
-  former->pause_until(wakes_us);
+  former->consensus->block_until(wakes_us);
+  // Otherwise only its log hangs, so it runs the requests before it can hear of its successor.
+  if (scheduler_.random.chance(500)) former->pause_until(wakes_us);
   run_until_true([&] { return leader() != former; }, 4 * longest_election_timeout_us());
   while (scheduler_.now_us() < wakes_us) {
     question(*former);

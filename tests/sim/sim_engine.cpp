@@ -33,6 +33,15 @@ Result<std::unique_ptr<Reader>> SimEngine::open_reader() {
   return std::make_unique<FastReader>(std::move(*reader));
 }
 
+Result<void> SimEngine::commit_group(std::span<const CommittedBatch> batches) {
+  for (const CommittedBatch& batch : batches) {
+    if (batch.position.index <= get_version().index) continue;
+    if (auto held = apply(batch.changes); !held) return held;
+    if (auto done = commit_at(batch.position, batch.change); !done) return done;
+  }
+  return {};
+}
+
 Result<void> SimEngine::save(const MemoryContent& content, const std::filesystem::path& target) {
   const auto file = disk_.open(target, Disk::Access::start_over);
   if (!file) return fail(file);

@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "core/data/turn_step.hpp"
+#include "core/storage/group_committer.hpp"
 #include "engines/memory/memory_engine.hpp"
 #include "tests/sim/sim_disk.hpp"
 
@@ -28,7 +29,7 @@ struct DraftCounts {
   std::uint64_t shared_shelves = 0;
 };
 
-class SimEngine final : public MemoryEngine {
+class SimEngine final : public MemoryEngine, public GroupCommitter {
  public:
   // `before_prepare` gets every batch before it is prepared, and `may_extend` decides whether
   // transactions may be added to one. `on_changes` gets all changes of a prepared batch.
@@ -106,6 +107,12 @@ class SimEngine final : public MemoryEngine {
     discard_batch();
     return std::nullopt;
   }
+
+  std::size_t batches_before_grouping() const override { return 1; }
+  std::optional<BatchSize> size_in_group(std::string_view changes) override {
+    return BatchSize{.written_bytes = changes.size(), .database_bytes = size_bytes()};
+  }
+  Result<void> commit_group(std::span<const CommittedBatch> batches) override;
 
   std::string guess_snapshot(std::uint64_t offset, std::size_t bytes) const override {
     return guess_(offset, bytes);

@@ -14,11 +14,13 @@ void World::follow_log(const Host& host, Index commit) {
     const Entry& entry = host.log.at(index);
     if (entry.database != kMainDatabase && !logged_members_.rbegin()->second.has_databases)
       throw Violation("entry " + std::to_string(index) + " names a database before the upgrade");
+    if (entry.database == kClusterEntry && !logged_members_.rbegin()->second.has_state)
+      throw Violation("entry " + std::to_string(index) + " changes a state that is still in main");
     if (entry.kind == EntryKind::mode) logged_modes_[index] = decode_mode(*entry.payload).value();
     if (entry.kind == EntryKind::membership) {
-      const bool had_databases = logged_members_.rbegin()->second.has_databases;
-      logged_members_[index] = parse_membership(*entry.payload).value();
-      if (had_databases && !logged_members_[index].has_databases)
+      const Membership& before = logged_members_.rbegin()->second;
+      const Membership& after = logged_members_[index] = parse_membership(*entry.payload).value();
+      if ((before.has_databases && !after.has_databases) || (before.has_state && !after.has_state))
         throw Violation("entry " + std::to_string(index) + " takes the upgrade back");
     }
     [[maybe_unused]] const Result<void> changed = catalog_.apply(entry);
@@ -115,6 +117,10 @@ void World::check_former_release() {
     await(info);
     see_naming(ledger, *info);
     ledger.is_settled = true;
+    std::optional<Result<std::uint64_t>> upgraded;
+    coordinator_for_client().change_settings(
+        {}, operator_options(), [&upgraded](auto index) { upgraded = std::move(index); });
+    await(upgraded);
     if (logged_members_.rbegin()->second.has_databases && leader() == head)
       throw Violation("the cluster was upgraded while " + network_.former_release + " ran 0.3");
   }

@@ -100,7 +100,7 @@ std::optional<Error> World::fault_in(Host& host, DatabaseId id, std::string_view
 void World::on_database_down(const NodeId& node, DatabaseId id, NodeState state, const Error& why) {
   const std::string event = node + " closes its replica" + in(ledgers_.at(id)) + ": " + why.message;
   trace(event);
-  if (state != NodeState::quarantined) return;
+  if (state != NodeState::quarantined || id == kMainDatabase) return;
   ++summary_.databases.quarantines;
   const Host& host =
       **std::ranges::find(hosts_, node, [](const auto& one) { return one->config.id; });

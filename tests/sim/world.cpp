@@ -106,11 +106,13 @@ World::World(std::uint64_t seed, std::optional<Rule> broken, bool verbose)
     // This also draws the host's instance.
     open_log(host);
   }
+  network_.on_send = [this](const Message& message) { check_vote(message); };
   settle_settings();
   logged_members_[0] = memberships_[0] = first_membership();
   logged_modes_[0] = first_mode_ = mode;
   if (has_databases_ && random.chance(200))
     network_.former_release = memberships_[0].members.back().id;
+  if (has_databases_) choose_cluster_state();
   for (auto& host : hosts_) {
     if (!host->is_out) begin(*host);
   }
@@ -168,11 +170,6 @@ void World::start(Host& host) {
   host.lanes = std::make_unique<SimExecutor>(scheduler_, host.wall_offset_us);
   host.lanes->pool_delay_us = [this] { return lane_delay_us(); };
   host.lane_timers = std::make_unique<SimExecutor>(scheduler_, host.wall_offset_us);
-  // Without further databases these have nothing to do, and must not change what a seed means.
-  if (!has_databases_) {
-    host.lane_timers->pool_delay_us = [] { return 0; };
-    host.lane_timers->block_until(INT64_MAX);
-  }
   MultiDbCoordinator& coordinator = coordinator_of(host);
   auto snapshots = open_snapshot_files("db", host.files);
   if (snapshots->completed()) {
@@ -190,6 +187,7 @@ void World::start(Host& host) {
        .engine = open_engine(host, kMainDatabase, host.disk, "db.lent"),
        .log = std::move(log),
        .snapshots = std::move(snapshots),
+       .main_files = main_files_of(host),
        .databases = open_store(host),
        .consensus = *host.consensus,
        .writer = *host.writer,
@@ -209,6 +207,24 @@ void World::start(Host& host) {
   coordinator.attach(*host.node);
   host.node->start();
   trace(host.config.id + " starts at " + std::to_string(host.checked_applied));
+}
+
+MainFiles World::main_files_of(Host& host) {
+  const auto open = [this, &host](ReplicaOptions& replica) -> Result<void> {
+    trace(host.config.id + " reopens main");
+    host.checked_applied = 0;
+    host.corrupts = host.disk->corrupt_next_batch = false;
+    replica.engine = open_engine(host, kMainDatabase, host.disk, "db.lent");
+    replica.snapshots = open_snapshot_files("db", host.files);
+    if (replica.snapshots->completed()) ++summary_.snapshots;
+    return {};
+  };
+  const auto distrust = [this, &host](const std::string& why) {
+    check_fit(host.config.id, why);
+    if (!host.repairs && !why.empty()) ++summary_.quarantines;
+    host.repairs = !why.empty();
+  };
+  return {.open = open, .distrust = distrust};
 }
 
 void World::start_witness(Host& host, std::unique_ptr<SimLogStore> log) {
@@ -319,7 +335,7 @@ void World::close(Host& host) {
   // Their tasks may hold a database open.
   for (const auto* executor :
        {&host.consensus, &host.writer, &host.readers, &host.lanes, &host.lane_timers}) {
-    if (has_databases_ && *executor) (*executor)->drop_tasks();
+    if (*executor) (*executor)->drop_tasks();
   }
   host.consensus.reset();
   host.writer.reset();
@@ -394,6 +410,7 @@ MultiDbCoordinator& World::coordinator_for_client() {
 
 void World::run_with_faults() {
   clients_run_ = true;
+  if (has_databases_) run_admin();
   // Faults may keep any database from being created, so most seeds begin with some.
   for (int i = 0; has_databases_ && i < 2; ++i) create_database();
   if (has_databases_ && scheduler_.random.chance(800)) run_until(scheduler_.now_us() + kSecond);
@@ -437,7 +454,7 @@ void World::run_scenarios() {
 }
 
 Summary World::run() {
-  if (scheduler_.random.chance(100)) start_with_upgrade();
+  if (scheduler_.random.chance(100) && !memberships_[0].has_state) start_with_upgrade();
   for (auto& host : hosts_) {
     if (!host->is_out && !is_up(*host)) start(*host);
   }
@@ -456,6 +473,7 @@ Summary World::run() {
   check_copies();
   check_outcome();
   if (has_databases_) check_databases();
+  if (has_databases_) check_cluster_state();
   summary_.events = scheduler_.events_run();
   summary_.leaders = leaders_.size();
   return summary_;

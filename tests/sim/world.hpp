@@ -25,6 +25,7 @@
 #include "tests/sim/scheduler.hpp"
 #include "tests/sim/sim_engine.hpp"
 #include "tests/sim/sim_log.hpp"
+#include "tests/sim/state_ledger.hpp"
 
 namespace quorate::sim {
 
@@ -191,6 +192,7 @@ class World {
   void run_with_faults();
   void run_scenarios();
   void start(Host& host);
+  MainFiles main_files_of(Host& host);
   void start_witness(Host& host, std::unique_ptr<SimLogStore> log);
   void on_down(const NodeId& id, NodeState state, const Error& why);
   std::unique_ptr<SimLogStore> open_log(Host& host);
@@ -336,6 +338,16 @@ class World {
   void check_databases();
   void check_replica(const Host& host, const Ledger& ledger);
 
+  // cluster_state.cpp
+  void choose_cluster_state();
+  void run_admin();
+  void change_users(MultiDbCoordinator& coordinator, Accounts accounts);
+  void change_setting();
+  void check_logins(const Host& host) const;
+  void check_state(const Accounts& accounts, const ClusterSettings& settings,
+                   const std::string& where) const;
+  void check_cluster_state();
+
   // upgrade.cpp
   void start_with_upgrade();
 
@@ -411,6 +423,7 @@ class World {
 
   // checks.cpp
   void check_step();
+  void check_vote(const Message& message);
   void check_view(Host& host);
   void check_leader(Host& host, Term term);
   void check_applied(Host& host);
@@ -503,6 +516,7 @@ class World {
   std::map<Index, Membership> logged_members_;
   // The last change of the mode or the members that a client has been told of.
   Index settings_index_ = 0;
+  StateLedger state_;
   Summary summary_;
 };
 

@@ -11,7 +11,14 @@ DOCS = ROOT / "docs"
 DECISIONS = DOCS / "internals/decisions"
 MANUAL = sorted(page for page in DOCS.rglob("*.md") if "node_modules" not in page.parts)
 PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("clients/*/README.md"), *MANUAL])
-MAX_README_LINES = 120
+NARRATIVE = [page for page in MANUAL if page.parent.name in ("start", "concepts", "guides", "operating")]
+MAX_README_LINES = 110
+MAX_NARRATIVE_WORDS = 42_000
+# About 900, with room for a correction.
+MAX_GUIDE_WORDS = 950
+# Readers search these pages, or read one section of them.
+LOOKUP_PAGES = ("troubleshooting.md", "upgrading.md")
+EARLIER_RELEASE = r"(?<![\w.@-])0\.[1-4](?!\w|\.\d| ?(?:m?s|%|times|[KMG]i?B)(?!\w))"
 
 # What to write, and the words that it replaces. Words that also have a correct meaning are left to the reader.
 TERMS = {
@@ -83,6 +90,22 @@ def test_every_page_is_in_the_index():
 
 def test_the_readme_is_short():
     assert len((ROOT / "README.md").read_text().splitlines()) <= MAX_README_LINES
+
+
+def test_the_guides_are_short():
+    words = {page: len(page.read_text().split()) for page in NARRATIVE}
+    assert sum(words.values()) <= MAX_NARRATIVE_WORDS
+    guides = [page for page in NARRATIVE if page.parent.name != "concepts" and page.name not in LOOKUP_PAGES]
+    too_long = {name(page): words[page] for page in guides if words[page] > MAX_GUIDE_WORDS}
+    assert not too_long, "Move the rules for corner cases to docs/reference."
+
+
+def test_only_the_page_about_upgrading_names_earlier_releases():
+    # Releases are the values of the setting `compatibility`.
+    reference = [page for page in DOCS.glob("reference/*.md") if page.stem != "configuration"]
+    pages = [ROOT / "README.md", *NARRATIVE, *reference]
+    naming = [name(page) for page in pages if re.search(EARLIER_RELEASE, without_blocks(page.read_text()))]
+    assert naming == ["docs/operating/upgrading.md"]
 
 
 def test_no_page_uses_a_wrong_term():

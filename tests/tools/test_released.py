@@ -2,11 +2,13 @@
 
 import subprocess
 import sys
+import tomllib
+from pathlib import Path
 
 import pytest
 
 from tools.changed_tests import changed_tests
-from tools.released import judge, read_outcomes
+from tools.released import EXCEPTIONS, judge, read_outcomes
 
 TESTS = """
 import pytest
@@ -47,6 +49,13 @@ def test_an_exception_that_is_not_needed_is_reported(outcomes):
     assert judge(outcomes, exceptions, ["test_a.py"]) == [passes]
     assert judge(outcomes, exceptions, ["test_a.py::test_passes"]) == [passes]
     assert judge(outcomes, exceptions, ["test_a.py::test_fails"]) == []
+
+
+def test_the_changelog_lists_each_kind_of_exception():
+    root = Path(__file__).resolve().parents[2]
+    kinds = {entry["kind"] for entry in tomllib.loads((root / EXCEPTIONS).read_text())["exception"]} - {"test"}
+    assert kinds <= {"corrected result", "security", "wording"}
+    assert all(f"\n| {kind} |" in (root / "CHANGELOG.md").read_text() for kind in kinds)
 
 
 RELEASED = {

@@ -45,7 +45,8 @@ def test_an_owner_refetches_damaged_blocks(host):
 
 def test_damage_that_the_cluster_cannot_repair_ends_the_host(host):
     owner = host("--local", "local")
-    owner.shell("echo kept > kept; echo right > local")
+    # The blocks of the last writes are still in memory.
+    owner.shell("echo right > local; head -c 2M /dev/zero > kept; echo kept > kept")
     cache_files(owner)["local"].write_text("wrong\n")
     assert owner.shell(EVICT.format("local") + "; cat local", check=False) == ""
     assert owner.wait_ended() == 1

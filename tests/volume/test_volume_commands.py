@@ -134,6 +134,7 @@ def test_a_restore_asks_and_its_fork_has_every_acknowledged_write(backed_up, nam
     assert forks_of(backed_up, name) == []
     done = restore_at_a_terminal(backed_up, name, at, name, temporary)
     assert done.returncode == 0, done.stderr
+    assert any(each.is_mounted() for each in hosts), done.stderr
     (fork,) = forks_of(backed_up, name)
     assert fork in done.stdout and os.listdir(temporary) == []
     assert wait_any_owner(*hosts).shell("cat *") == "then\n"

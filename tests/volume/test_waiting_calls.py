@@ -70,6 +70,23 @@ def test_held_calls_ignore_signals_and_do_not_hold_others(cluster, host, connect
     assert held.result() == [0] * 61
 
 
+def test_a_transaction_over_two_file_systems_commits_after_the_volume_has_its_part(cluster, host, connect, tmp_path):
+    owner = host()
+    writer = connect(tmp_path / "main.db")
+    writer.run(f"ATTACH '{owner / 'app.db'}' AS app", "CREATE TABLE t (a)", "CREATE TABLE app.u (a)", "BEGIN",
+               "INSERT INTO t VALUES (1)", "INSERT INTO u VALUES ('the new row')")
+    for node in cluster:
+        node.pause()
+    writer.send("COMMIT")
+    assert wait_until(lambda: owner.run("grep", "-q", "the new row", "app.db", check=False).returncode == 0, PATIENCE_S)
+    assert not writer.has_result(0.2)
+    # Deleting the super-journal is the commit.
+    assert list(tmp_path.glob("main.db-mj*"))
+    for node in cluster:
+        node.resume()
+    assert writer.result() == []
+
+
 def test_cached_reads_do_not_reach_the_host(host, connect):
     owner = host()
     readers = {mode: connect(owner / mode) for mode in ("delete", "wal")}

@@ -15,9 +15,9 @@ DIRECTORY = Path(__file__).resolve().parents[2] / "docs/reference"
 def generate(binary: Path) -> dict[str, str]:
     """Returns the text of each page, by file name."""
     commands = read_commands(binary)
-    problems, metrics = read_server(binary)
+    problems, metrics, common = read_server(binary)
     return {
-        "configuration.md": pages.configuration(commands, read_setting_groups(binary)),
+        "configuration.md": pages.configuration(commands, read_setting_groups(binary), common),
         "commands.md": pages.commands(commands),
         "errors.md": pages.errors(problems),
         "metrics.md": pages.metrics(metrics),

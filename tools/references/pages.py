@@ -12,8 +12,11 @@ GENERATED = "This page is generated from the server by `./dev docs`. Do not edit
 CLIENT_OPTIONS = "Client options"
 
 SETTINGS_INTRODUCTION = """\
-These are the settings of `quorate serve`. [Configuration](../operating/configuration.md) explains how to check
-and reload them. Options override the environment, which overrides the file.
+Set a setting of the *cluster* once, with `quorate config set NAME VALUE`. Give a setting of a *node* to
+`quorate serve`. [Configuration](../operating/configuration.md) shows both."""
+
+SETTINGS_RULES = """\
+A node's options override its environment, which overrides its file, which overrides the cluster's value.
 
 | source | name | example | several values |
 |---|---|---|---|
@@ -24,7 +27,23 @@ and reload them. Options override the environment, which overrides the file.
 
 `--config` or `QUORATE_CONFIG` names the file. In the environment and the file, a switch such as `--insecure` is
 `true` or `false`. `BYTES` is a number of bytes, or has a unit such as `MiB`. `MS` is a number of milliseconds, or a
-duration with units, such as `10s`, `1h30m` or `7d`."""
+duration with units, such as `10s`, `1h30m` or `7d`.
+
+For the cluster's values:
+
+- Every node that responds tries a change first, and one refusal stops it. A node that is away applies it on its return.
+- Each change must leave valid settings. So set `jwt-keys` after the other `jwt-` settings, and `backup-key-file` before
+  `backup-to`. Give all values of a list, such as `jwt-role`, in one command.
+- `backup-to` must be an absolute path or a bucket, to which every data node can write with its own credentials. Each
+  tries that again every ten minutes. After a restore or a recovery, backups are paused until you set it again.
+- The files of `backup-key-file` and `jwt-keys`, up to 256 KiB, are copied to `DATABASE-secrets` on every node. The log
+  and the backup have only a digest. Former files stay there. All other values are backed up, so put no secret in a URL.
+- That digest names the file. A backup names its key by a fingerprint, which `config set backup-key-file` prints.
+- `backup-keep-ms` and `key-retention-ms` require a unit for less than a day.
+- A request that is running may keep its former limits, and a connection its login for a second.
+- `quorate status` fails while a node cannot follow a setting. It names a node's own value if that differs from the
+  cluster's, or, without one, from another data node's."""
+OF_CLUSTER = " [cluster]"
 
 COMMANDS_INTRODUCTION = """\
 Every command accepts `--help`, and `quorate --version` prints the version.
@@ -61,11 +80,20 @@ def names_of(options: Iterable[Option]) -> str:
     return ", ".join(code(option.name) for option in options)
 
 
-def configuration(all_commands: dict[str, Command], groups: dict[str, list[str]]) -> str:
-    parts = [SETTINGS_INTRODUCTION]
+def setting_table(options: list[Option]) -> str:
+    rows = [(code(f"{each.name} {each.value}".strip()), code(each.default),
+             prose(each.meaning.removesuffix(OF_CLUSTER)), "cluster" if each.meaning.endswith(OF_CLUSTER) else "node")
+            for each in options]
+    return table(("option", "default", "meaning", "scope"), rows)
+
+
+def configuration(all_commands: dict[str, Command], groups: dict[str, list[str]], common: list[str]) -> str:
+    options = {option.name: option for option in all_commands["serve"].options}
+    first = [options.pop(name) for name in common]
+    parts = [SETTINGS_INTRODUCTION, "## The twenty common settings", setting_table(first)]
+    parts += ["## Where a value comes from", SETTINGS_RULES]
     for heading, names in groups.items():
-        options = [option for option in all_commands["serve"].options if option.name in names]
-        parts += [f"## {heading}", option_table(options)]
+        parts += [f"## {heading}", setting_table([option for name, option in options.items() if name in names])]
     witness = paragraph(f"`quorate witness` accepts only these: {names_of(all_commands['witness'].options)}.")
     return page("Configuration reference", *parts, "## Witnesses", witness)
 
@@ -112,7 +140,7 @@ def commands(all_commands: dict[str, Command]) -> str:
     client = all_commands["user list"]
     client = replace(client, options=[each for each in client.options if each in all_commands["status"].options])
     overview = [(link_to_heading(code(name), f"quorate {name}"), prose(command.purpose))
-                for name, command in all_commands.items()]
+                for name, command in all_commands.items() if " " not in name]
     parts = [COMMANDS_INTRODUCTION, table(("command", "purpose"), overview)]
     parts += [f"## {CLIENT_OPTIONS}", option_table(client.options), *notes(client.notes)]
     for command in all_commands.values():

@@ -1,4 +1,4 @@
-"""Reads the problem codes and the metrics from a server that runs on a temporary directory."""
+"""Reads the problem codes, metrics and common settings from a server that runs on a temporary directory."""
 
 import contextlib
 import http.client
@@ -127,6 +127,12 @@ def read_metrics(client: Client) -> list[Metric]:
         time.sleep(POLL_S)
 
 
-def read_server(binary: Path) -> tuple[list[Problem], list[Metric]]:
+def read_common_settings(client: Client) -> list[str]:
+    """Returns the options that most installations need, the cluster's first."""
+    settings = sorted(json.loads(client.get("/v1/settings"))["settings"], key=lambda each: each["scope"])
+    return [f"--{each['name']}" for each in settings if each["common"]]
+
+
+def read_server(binary: Path) -> tuple[list[Problem], list[Metric], list[str]]:
     with tempfile.TemporaryDirectory(prefix="quorate-") as directory, serving(binary, Path(directory)) as client:
-        return read_problems(client), read_metrics(client)
+        return read_problems(client), read_metrics(client), read_common_settings(client)

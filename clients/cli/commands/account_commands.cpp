@@ -188,6 +188,11 @@ int set_user(AccountFlags& flags) {
   const int status = database.empty() ? finish(send_user(flags, after, former), print_user)
                                       : set_grant(flags, after, former);
   if (status != EXIT_SUCCESS) return status;
+  if (database.empty() && flags.role == "admin" && !flags.server.options.database.empty()) {
+    std::cerr << "quorate: " << flags.name
+              << " is now an admin of the cluster, who can change users and delete any database. "
+                 "For main alone, use --role database_admin\n";
+  }
   warn_of_lifted(before["tables"], *tables);
   warn_of_names(flags, *tables);
   return status;
@@ -218,6 +223,14 @@ int create_token(AccountFlags& flags) {
   });
 }
 
+void end_line_with_expiry(const JsonTree& token) {
+  if (token["expires_ms"].is_number()) {
+    const std::time_t expires = token["expires_ms"].get<std::int64_t>() / 1'000;
+    std::cout << " (until " << std::put_time(std::gmtime(&expires), "%F %T UTC") << ")";
+  }
+  std::cout << "\n";
+}
+
 int list_tokens(AccountFlags& flags) {
   return finish(flags.server.send("GET", "/v1/tokens"), [&flags](const JsonTree& answer) {
     for (const JsonTree& token : answer["tokens"]) {
@@ -226,11 +239,14 @@ int list_tokens(AccountFlags& flags) {
       std::cout << token.value("id", "") << " " << on_one_line(token.value("user", "")) << " "
                 << on_one_line(token.value("note", ""));
       if (!database.empty()) std::cout << " (only " << on_one_line(database) << ")";
-      if (token["expires_ms"].is_number()) {
-        const std::time_t expires = token["expires_ms"].get<std::int64_t>() / 1'000;
-        std::cout << " (until " << std::put_time(std::gmtime(&expires), "%F %T UTC") << ")";
-      }
-      std::cout << "\n";
+      end_line_with_expiry(token);
+    }
+    if (flags.is_database_explicit) return;
+    for (const JsonTree& token : answer.value("join_tokens", JsonTree::array())) {
+      const std::string replaced = token.value("replaces", "");
+      std::cout << token.value("id", "") << " (join token) "
+                << (replaced.empty() ? "adds a node" : "replaces " + on_one_line(replaced));
+      end_line_with_expiry(token);
     }
   });
 }
@@ -287,8 +303,9 @@ void add_account_commands(CLI::App& app, std::function<int()>& chosen) {
       "whose admins are admins of the cluster.");
   set.add_option("name", set_flags->name, "The user's name.")->type_name("NAME")->required();
   set.add_option("--role", set_flags->role,
-                 "What they may do with all tables: none, read or write; an admin may do "
-                 "everything. It replaces all their permissions in the database, also those of an "
+                 "What they may do with all tables: none, read or write; a database_admin may do "
+                 "everything in the database, and an admin of main in the whole cluster. It "
+                 "replaces all their permissions in the database, also those of an "
                  "earlier --table. "
                  "Required for a new user.")
       ->type_name("ROLE");

@@ -2,8 +2,8 @@
 
 #include <fmt/format.h>
 #include <unistd.h>
-#include <CLI/CLI.hpp>
 
+#include <CLI/CLI.hpp>
 #include <array>
 #include <cstdlib>
 #include <filesystem>
@@ -14,6 +14,7 @@
 #include <utility>
 
 #include "clients/cli/commands/database_requests.hpp"
+#include "clients/cli/commands/diff_commands.hpp"
 #include "clients/cli/shell/printing/result_printer.hpp"
 #include "clients/cli/terminal/progress.hpp"
 #include "clients/cli/terminal/rounded_size.hpp"
@@ -95,19 +96,24 @@ int run_db_create(DatabaseFlags& flags) {
 }
 
 void print_database_table(const std::vector<ListedDatabase>& databases) {
-  TextTable table{.columns = {"name", "size", "limit", "created"}};
+  TextTable table{.columns = {"name", "size", "limit", "created", "on disk"}};
   for (const ListedDatabase& each : databases) {
     table.rows.push_back(
         {{.text = each.name},
          {.text = rounded_size(each.bytes), .is_number = true},
          {.text = each.max_bytes ? rounded_size(*each.max_bytes) : "", .is_number = true},
-         {.text = each.created_at}});
+         {.text = each.created_at},
+         {.text = each.disk_bytes ? rounded_size(*each.disk_bytes) : "", .is_number = true}});
   }
   std::cout << draw(table, 0);
 }
 
 int run_db_list(DatabaseFlags& flags) {
-  const Result<std::vector<ListedDatabase>> databases = list_databases(flags.server);
+  Result<std::vector<ListedDatabase>> databases = list_databases(
+      [&flags](const std::string& path) { return flags.server.send("GET", path + "&disk=true"); });
+  // A server of an earlier release does not know the parameter.
+  if (!databases && databases.error().code == ErrorCode::malformed_request)
+    databases = list_databases(flags.server);
   if (!databases) return report_failure(in_terms_of_commands(databases.error()));
   if (flags.format == "table") {
     print_database_table(*databases);
@@ -158,7 +164,6 @@ bool confirm_deletion(const ListedDatabase& database) {
 }
 
 int run_db_delete(DatabaseFlags& flags) {
-  if (flags.name == kMainName) return report_failure("The database main cannot be deleted.");
   if (!flags.is_confirmed && ::isatty(STDIN_FILENO) == 0)
     return report_failure("There is no terminal to ask at. Add --yes to delete " + flags.name +
                           ".");
@@ -231,7 +236,7 @@ void add_creation_options(CLI::App& command, DatabaseFlags& flags) {
 }  // namespace
 
 void add_database_commands(CLI::App& app, std::function<int()>& chosen) {
-  CLI::App& group = *app.add_subcommand("db", "Create, list, export and delete databases");
+  CLI::App& group = *app.add_subcommand("db", "Create, list, compare, export and delete databases");
   group.require_subcommand(1);
   const auto flags = std::make_shared<DatabaseFlags>();
   const auto add = [&](const char* name, const char* description,
@@ -260,6 +265,8 @@ void add_database_commands(CLI::App& app, std::function<int()>& chosen) {
       ->type_name("FILE")
       ->check(emptiness_problem)
       ->required();
+  add_diff_commands(group, chosen);
+
   CLI::App& release =
       add("release", "Free a database of an exclusive mount that is gone", run_db_release);
   add_database_name(release, *flags);

@@ -17,10 +17,17 @@ JsonTree point_in_time(const std::string& text) {
 
 // Each term has a character that the name of a database cannot have.
 std::string in_terms_of_commands(const Error& error) {
-  constexpr std::array<std::pair<std::string_view, std::string_view>, 5> kTerms{
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 12> kTerms{
       {{"GET /v1/databases", "`quorate db list`"},
        {"\"at\":", "--at"},
        {"\"at\"", "--at"},
+       {"\"from\"", "--from"},
+       {"\"to\"", "--to"},
+       {"\"table\"", "--table"},
+       {"\"file\"", "--file"},
+       {"\"limit\"", "--limit"},
+       {"\"reverse_sql\"", "--reverse-sql"},
+       {"\"fire_triggers\"", "--fire-triggers"},
        {"/at must", "--at must"},
        {"the database's max_bytes", "the --max-size"}}};
   std::string message = error.message;

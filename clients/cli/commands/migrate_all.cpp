@@ -172,7 +172,7 @@ int migrate_all_databases(ApiClient& server, const MigrationRun& run, std::size_
   if (!databases) return report_failure(databases.error().message);
   std::vector<std::string> names;
   for (const ListedDatabase& each : *databases) {
-    if (each.name != kMainName && !each.is_volume) names.push_back(each.name);
+    if (is_catalog_name(each.name) && !each.is_volume) names.push_back(each.name);
   }
   jobs = std::min(jobs, names.size());
   MigrationTally tally(run, std::move(names));

@@ -88,21 +88,29 @@ int run_script(SqlShell& shell, const std::string& sql) {
 Result<std::string> identity_of_data(ApiClient& server, const JsonTree& cluster) {
   std::string cluster_id = to_text(cluster.value("cluster_id", JsonTree(server.url())));
   const std::string& name = server.options.database;
-  if (name.empty() || name == kMainName) return cluster_id;
+  if (!is_catalog_name(name)) return cluster_id;
   const auto database = described_database(server.send("GET", path_of_database(name)));
   if (!database) return fail(database);
   return cluster_id + "/" + database->id;
 }
 
+// A server of 0.4 names none, and a later one may name a release that this one does not know.
+Compatibility compatibility_in(const JsonTree& cluster) {
+  return parse_compatibility(
+             cluster.value("settings", JsonTree::object()).value("compatibility", "0.4"))
+      .value_or(kNewestCompatibility);
+}
+
 int run_sql(SqlFlags& flags) {
-  const Result<CompatRelease> compat = compat_release();
-  if (!compat) return report_failure(compat.error().message);
-  const bool is_plain = *compat == CompatRelease::v0_2;
-  if (flags.formulas.empty()) flags.formulas = is_plain ? "keep" : "escape";
+  const Result<std::optional<Compatibility>> named = compat_release();
+  if (!named) return report_failure(named.error().message);
   // For the width of characters.
   std::setlocale(LC_CTYPE, "C.UTF-8");
   const Result<JsonTree> cluster = flags.server.learn_nodes();
   if (!cluster) return report_failure(cluster.error().message);
+  const Compatibility compat = named->value_or(compatibility_in(*cluster));
+  const bool is_plain = compat <= Compatibility::v0_2;
+  if (flags.formulas.empty()) flags.formulas = is_plain ? "keep" : "escape";
   const Result<std::string> identity = identity_of_data(flags.server, *cluster);
   if (!identity) return report_failure(identity.error().message);
   const JsonTree& nodes = (*cluster)["nodes"];
@@ -115,7 +123,7 @@ int run_sql(SqlFlags& flags) {
                        .print = {.format = *parse_print_format(flags.format),
                                  .escapes_formulas = flags.formulas == "escape",
                                  .quotes_least = is_plain},
-                       .compat = *compat};
+                       .compat = compat};
   SqlShell shell(session, is_interactive);
   cancel_on(SIGINT, flags.server.is_cancelled);
   if (is_interactive) return talk(flags.server, shell);
@@ -146,7 +154,7 @@ void add_sql_command(CLI::App& app, std::function<int()>& chosen) {
   command
       .add_option("--formulas", flags->formulas,
                   "In CSV, put an apostrophe before text that a spreadsheet would run (escape), or "
-                  "keep exact values (keep, the default with QUORATE_COMPAT=0.2).")
+                  "keep exact values (keep).")
       ->type_name("WHAT")
       ->default_str("escape")
       ->check(CLI::IsMember({"escape", "keep"}));

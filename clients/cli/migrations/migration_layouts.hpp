@@ -1,5 +1,5 @@
 // Recognizes which tool laid out a directory, and finds its migrations in that tool's order.
-// docs/guides/migrations.md describes the layouts.
+// docs/reference/migrations.md describes the layouts.
 #pragma once
 
 #include <string>

@@ -14,7 +14,7 @@ enum class Headings : bool { divide, are_comments };
 
 // Returns the SQL to apply: the Up section, or all of a file without sections. Each statement stays
 // on its line. Error: it is not certain where the way down begins; the message starts with "Line".
-// docs/guides/migrations.md lists the markers.
+// docs/reference/migrations.md lists the markers.
 Result<std::string> up_section(std::string_view file, SqlDialect dialect,
                                Headings headings = Headings::divide);
 

@@ -62,8 +62,23 @@ void remove_empty_columns(TextTable& table) {
   }
 }
 
-std::string backup_lines(const JsonTree& backup) {
-  std::string state = backup.value("state", "");
+std::string unrestorable_line(const JsonTree& databases) {
+  const auto names = databases.value("unrestorable", std::vector<std::string>());
+  if (names.empty()) return "";
+  std::string out;
+  for (const std::string& name : names) out += (out.empty() ? "" : ", ") + on_one_line(name);
+  const std::size_t count = databases.value("unrestorable_count", names.size());
+  if (count > names.size()) out += ", and " + std::to_string(count - names.size()) + " more";
+  return "\nNot restorable: " + out + ". All other databases restore up to index " +
+         std::to_string(databases.value("index", std::uint64_t{0})) + ".";
+}
+
+std::string backup_lines(const JsonTree& cluster) {
+  const JsonTree& backup = cluster["backup"];
+  // The API's list of states is closed, and calls these `failing`.
+  const bool is_paused =
+      cluster.value("settings", JsonTree::object()).value("backups_paused", false);
+  std::string state = is_paused ? "paused" : backup.value("state", "");
   std::ranges::replace(state, '_', ' ');
   std::string out = "Backup: " + on_one_line(state);
   if (backup.contains("complete_at")) {
@@ -71,6 +86,7 @@ std::string backup_lines(const JsonTree& backup) {
            std::to_string(backup.value("index", std::uint64_t{0}));
   }
   if (backup.contains("detail")) out += ". " + on_one_line(backup.value("detail", ""));
+  out += unrestorable_line(backup.value("databases", JsonTree::object()));
   const JsonTree check = backup.value("restore_check", JsonTree::object());
   out += "\nRestore check: ";
   if (check.contains("detail"))
@@ -103,6 +119,22 @@ std::string health_lines(const JsonTree& cluster) {
          "\nThe cluster can commit: " + verdict_text(verdict_of(cluster, "can_commit")) +
          "\nThis server is safe to stop: " + verdict_text(verdict_of(cluster, "safe_to_stop")) +
          "\n";
+}
+
+JsonTree setting_remarks(const JsonTree& cluster, const char* kind) {
+  return cluster.value("settings", JsonTree::object()).value(kind, JsonTree::array());
+}
+
+std::string setting_lines(const JsonTree& cluster) {
+  std::string lines;
+  for (const JsonTree& each : setting_remarks(cluster, "differences"))
+    lines += on_one_line(each.value("detail", "")) + "\n";
+  for (const JsonTree& each : setting_remarks(cluster, "problems")) {
+    // The backup's line has these.
+    if (!each.value("name", "").starts_with("backup-"))
+      lines += on_one_line(each.value("detail", "")) + "\n";
+  }
+  return lines;
 }
 
 std::string safe_to_stop_cell(const JsonTree& node) {
@@ -168,7 +200,9 @@ int show_status(Flags& flags) {
       if (volumes && !volumes->empty()) std::cout << volume_table(*volumes) << std::flush;
     }
     if (!flags.watches) {
-      const bool is_healthy = is_whole && (flags.wait_s != 0 || has_sound_backup(*cluster));
+      const bool is_healthy =
+          is_whole && (flags.wait_s != 0 || (has_sound_backup(*cluster) &&
+                                             setting_remarks(*cluster, "problems").empty()));
       return is_healthy ? EXIT_SUCCESS : EXIT_FAILURE;
     }
     std::this_thread::sleep_for(kInterval);
@@ -206,8 +240,8 @@ std::string draw_cluster(const JsonTree& cluster, std::size_t width) {
   out += has_leader ? "led by " + cluster["leader"].get<std::string>() : "without a leader";
   out += ", index " + std::to_string(cluster.value("commit_index", std::uint64_t{0})) + "\n";
   if (!has_leader) out += "That is all that this server knows. Ask the others, too, with --url.\n";
-  out += draw_nodes(cluster, width) + health_lines(cluster);
-  return cluster.contains("backup") ? out + backup_lines(cluster["backup"]) : out;
+  out += draw_nodes(cluster, width) + health_lines(cluster) + setting_lines(cluster);
+  return cluster.contains("backup") ? out + backup_lines(cluster) : out;
 }
 
 void add_status_command(CLI::App& app, std::function<int()>& chosen) {

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <iostream>
 
+#include "clients/volume/cli/running_owner.hpp"
 #include "clients/volume/cli/volume_call.hpp"
 #include "clients/volume/copy/escaped_name.hpp"
 #include "clients/volume/copy/patient_link.hpp"
@@ -14,19 +15,6 @@ namespace {
 constexpr std::chrono::seconds kMovePatience{120};
 constexpr std::chrono::milliseconds kMovePollPause{50};
 
-// Returns the ids of the standbys that are reporting.
-Result<std::vector<JsonTree>> live_standbys(VolumeCall& call) {
-  const Result<JsonTree> described =
-      call.server.send("GET", "/db/" + url_encoded(call.name) + "/v1/volume");
-  if (!described) return fail(described);
-  std::vector<JsonTree> ids;
-  for (const JsonTree& each : described->value("standbys", JsonTree::array())) {
-    if (each.is_object() && each.value("is_silent", JsonTree()) == false)
-      ids.push_back(each.value("id", JsonTree()));
-  }
-  return ids;
-}
-
 }  // namespace
 
 Result<void> move_volume(VolumeCall& call, const FoundVolume& volume) {
@@ -36,9 +24,10 @@ Result<void> move_volume(VolumeCall& call, const FoundVolume& volume) {
   const PageOwner& former = volume.state.owner;
   if (volume.state.is_importing) return refuse("is being imported.");
   if (former.mount == 0) return refuse("has no owner. Start `quorate run` on a host.");
-  Result<std::vector<JsonTree>> standbys = live_standbys(call);
-  if (!standbys) return fail(standbys);
-  if (standbys->empty()) return refuse("has no standby. Start `quorate run` on another host.");
+  const Result<LiveHosts> hosts = find_live_hosts(call);
+  if (!hosts) return fail(hosts);
+  if (hosts->standby_ids.empty())
+    return refuse("has no standby. Start `quorate run` on another host.");
   PatientLink link(call.server.cluster(), volume.address);
   if (auto asked = link.step({MoveStep{.mount = former.mount}}); !asked) return fail(asked);
   Result<VolumeState> state;
@@ -50,8 +39,8 @@ Result<void> move_volume(VolumeCall& call, const FoundVolume& volume) {
   if (!state) return fail(state);
   if (!has_changed) return refuse("has no new owner yet, and may still move. See the hosts' logs.");
   // The former owner stands by under a new id.
-  const JsonTree owner = database_id_text(state->owner.mount);
-  if (state->owner.host == former.host && std::ranges::count(*standbys, owner) == 0)
+  const std::string owner = database_id_text(state->owner.mount);
+  if (state->owner.host == former.host && std::ranges::count(hosts->standby_ids, owner) == 0)
     return refuse("is on " + escaped_name(former.host) + " again, because no standby took it.");
   std::cout << "moved " << call.name << " from " << escaped_name(former.host) << " to "
             << escaped_name(state->owner.host) << "\n";

@@ -7,6 +7,7 @@
 #include "clients/cli/terminal/progress.hpp"
 #include "clients/cpp/database_export.hpp"
 #include "clients/volume/cli/interruption.hpp"
+#include "clients/volume/cli/running_owner.hpp"
 #include "clients/volume/cli/volume_call.hpp"
 #include "clients/volume/cli/volume_fork.hpp"
 #include "clients/volume/copy/volume_hold.hpp"
@@ -113,7 +114,11 @@ Result<void> restore_volume(VolumeCall& call, const FoundVolume& volume) {
   const Interruption interruption(call.server.is_cancelled);
   const Result<File> past = download_past(call);
   if (!past) return fail(past);
-  return replace_present(call, volume, *past);
+  const bool was_running = find_live_hosts(call).value_or(LiveHosts()).owner.has_value();
+  if (auto replaced = replace_present(call, volume, *past); !replaced) return replaced;
+  if (was_running && !await_running_owner(call))
+    std::cerr << "The volume may not be mounted again yet. See the hosts' logs.\n";
+  return {};
 }
 
 }  // namespace quorate::volume

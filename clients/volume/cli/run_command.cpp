@@ -30,7 +30,7 @@ int run_as_host(RunFlags& flags) {
   options.cache = flags.cache;
   options.lease = mount::Millis(flags.lease_ms);
   options.calls_wait = flags.sync == "commit";
-  if (options.name == kMainName)
+  if (!check_name_is_mountable(options.name))
     return report_failure("The database main cannot be a volume. Choose another name.");
   if (!paths_in_urls(flags.server.options.url).empty())
     return report_failure("A volume needs URLs without /db/.");

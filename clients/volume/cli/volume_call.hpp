@@ -3,6 +3,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "clients/cpp/client_command.hpp"
 #include "clients/volume/link/cluster_volume.hpp"
@@ -16,6 +17,8 @@ struct VolumeCall : ServerFlags {
   // A time or an index, or empty.
   std::string at;
   bool is_confirmed = false;
+  // What `export` saves; empty for all.
+  std::vector<std::string> chosen_paths;
 };
 
 Result<void> list_files(VolumeCall& call, const FoundVolume& volume);

@@ -38,7 +38,8 @@ Result<void> export_files(VolumeCall& call) {
                       : past.create(call.at);
   if (!found) return fail(found);
   PatientLink link(call.server.cluster(), found->address);
-  const Result<VolumeState> state = export_volume(link, call.path, call.server.is_cancelled);
+  const Result<VolumeState> state =
+      export_volume(link, PathChoice(call.chosen_paths), call.path, call.server.is_cancelled);
   if (!state) return fail(state);
   std::cout << "exported " << call.name << " to " << call.path << "\n";
   return {};
@@ -101,6 +102,11 @@ void add_commands_to(CLI::App& group, std::function<int()>& chosen) {
       ->type_name("DIR")
       ->check(emptiness_problem)
       ->required();
+  save.add_option("paths", call->chosen_paths,
+                  "Only these files and directories of the volume. A SQLite file brings its WAL or "
+                  "journal.")
+      ->type_name("PATH")
+      ->check(emptiness_problem);
   add_point_in_time(save, *call);
   named(
       add("move", "Move a volume and its application to a standby", on_found_volume<move_volume>));

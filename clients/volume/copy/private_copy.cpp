@@ -27,6 +27,7 @@ Result<VolumeState> PrivateCopy::fetch(const VolumeCache& cache) {
     if (fetched.state.is_importing)
       return fail(ErrorCode::precondition_failed, "The volume's import is not complete.");
   }
+  if (auto complete = paths_.check_complete(); !complete) return fail(complete);
   state_ = fetched.state;
   tree_ = follower->into_tree({.user = ::geteuid(), .group = ::getegid()});
   shipper_.emplace(*tree_, *this, kOwnerOfCopy);
@@ -41,6 +42,7 @@ Result<VolumeReply> PrivateCopy::try_query(const VolumeQuery& query) {
   if (state_) return fail(ErrorCode::malformed_request, "This disk has damaged a fetched file.");
   Result<VolumeReply> reply = link_.query(query);
   if (reply) {
+    paths_.filter(query, *reply);
     reply->state.owner = {.mount = kOwnerOfCopy};
   } else {
     failure_ = reply.error();
@@ -51,7 +53,7 @@ Result<VolumeReply> PrivateCopy::try_query(const VolumeQuery& query) {
 Result<StepOutcome> PrivateCopy::try_step(const VolumeStep& step) {
   const std::lock_guard lock(mutex_);
   if (const auto* const commit = std::get_if<CommitStep>(&step.action))
-    state_->version += std::max<std::size_t>(commit->changes.size(), 1);
+    state_->version = std::max(state_->version, commit->version_after());
   return StepOutcome{.state = *state_};
 }
 

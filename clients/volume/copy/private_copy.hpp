@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "clients/volume/copy/copy_shipper.hpp"
+#include "clients/volume/copy/path_choice.hpp"
 #include "clients/volume/copy/patient_link.hpp"
 #include "clients/volume/tree/volume_cache.hpp"
 
@@ -15,8 +16,8 @@ namespace quorate::volume {
 
 class PrivateCopy final : public VolumeLink {
  public:
-  // The link outlives it, and only gets queries.
-  explicit PrivateCopy(PatientLink& link) : link_(link) {}
+  // Both outlive it. The link only gets queries. Files that are not chosen lack their content.
+  PrivateCopy(PatientLink& link, PathChoice& paths) : link_(link), paths_(paths) {}
 
   // Blocks. Call it once.
   Result<VolumeState> fetch(const VolumeCache& cache);
@@ -29,6 +30,7 @@ class PrivateCopy final : public VolumeLink {
   Result<StepOutcome> try_step(const VolumeStep& step) override;
 
   PatientLink& link_;
+  PathChoice& paths_;
   // Guards the next two.
   std::mutex mutex_;
   std::optional<Error> failure_;

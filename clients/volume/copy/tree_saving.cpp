@@ -43,7 +43,9 @@ class TreeSaver {
     const std::size_t length = path_.size();
     for (const NameRow& child : *children) {
       path_.append("/").append(child.name);
-      if (auto saved = save(child, directory, depth); !saved) return saved;
+      if (target_.paths.includes(path_)) {
+        if (auto saved = save(child, directory, depth); !saved) return saved;
+      }
       path_.resize(length);
       target_.progress.add_file();
     }

@@ -6,6 +6,7 @@
 #include <atomic>
 
 #include "clients/volume/copy/copy_progress.hpp"
+#include "clients/volume/copy/path_choice.hpp"
 #include "clients/volume/tree/volume_tree.hpp"
 #include "core/storage/file.hpp"
 
@@ -15,11 +16,12 @@ struct SavingTarget {
   const File& directory;
   // An empty directory on the same file system. It gets a link to each file with several names.
   const File& links;
+  const PathChoice& paths;
   CopyProgress& progress;
   const std::atomic<bool>& is_cancelled;
 };
 
-// Saves all below the root. It removes each saved file from the tree, which frees its space.
+// Saves the chosen paths. It removes each saved file from the tree, which frees its space.
 Result<void> save_tree(VolumeTree& tree, const SavingTarget& target);
 
 // Gives a file or a directory the inode's attributes, owner, mode and times. Only root sets owners.

@@ -11,7 +11,7 @@
 namespace quorate::volume {
 namespace {
 
-Result<VolumeState> fill_export(PatientLink& link, const File& top,
+Result<VolumeState> fill_export(PatientLink& link, PathChoice& paths, const File& top,
                                 const std::filesystem::path& work,
                                 const std::atomic<bool>& is_cancelled) {
   const std::filesystem::path directory = work.parent_path();
@@ -20,15 +20,18 @@ Result<VolumeState> fill_export(PatientLink& link, const File& top,
   if (::mkdir((work / "links").c_str(), S_IRWXU) != 0) return file_error("create", work);
   const File links(work / "links", O_RDONLY | O_DIRECTORY);
   if (!links.is_open()) return file_error("open", work);
-  PrivateCopy copy(link);
+  PrivateCopy copy(link, paths);
   Result<VolumeState> state = copy.fetch(*cache);
   if (!state) return state;
   if (auto mended = mend_wals(copy.tree()); !mended) return fail(mended);
   const OrErrno<struct stat> root = copy.tree().status(kRootInode);
   if (!root) return fail(ErrorCode::corrupt, "The volume has no top directory.");
   CopyProgress progress("export", state->files, state->bytes);
-  const SavingTarget target{
-      .directory = top, .links = links, .progress = progress, .is_cancelled = is_cancelled};
+  const SavingTarget target{.directory = top,
+                            .links = links,
+                            .paths = paths,
+                            .progress = progress,
+                            .is_cancelled = is_cancelled};
   if (auto saved = save_tree(copy.tree(), target); !saved)
     return copy.shipper().cause(saved.error());
   // The shipper must be done with the cache before that is removed.
@@ -62,7 +65,8 @@ Result<void> check_export_directory(const std::filesystem::path& directory) {
               directory.native() + " is not empty. Name an empty or a new directory.");
 }
 
-Result<VolumeState> export_volume(PatientLink& link, const std::filesystem::path& directory,
+Result<VolumeState> export_volume(PatientLink& link, PathChoice paths,
+                                  const std::filesystem::path& directory,
                                   const std::atomic<bool>& is_cancelled) {
   const bool is_new = ::mkdir(directory.c_str(), S_IRWXU) == 0;
   if (!is_new && errno != EEXIST) return file_error("create", directory);
@@ -75,7 +79,7 @@ Result<VolumeState> export_volume(PatientLink& link, const std::filesystem::path
     return file_error("keep other users out of", directory);
   // While it exists, the export is incomplete.
   const auto work = directory / ("quorate-export-incomplete-" + std::to_string(random_number()));
-  Result<VolumeState> state = fill_export(link, top, work, is_cancelled);
+  Result<VolumeState> state = fill_export(link, paths, top, work, is_cancelled);
   if (state) return state;
   std::error_code ignored;
   std::filesystem::remove_all(work, ignored);

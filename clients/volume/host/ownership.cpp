@@ -81,7 +81,7 @@ Result<OwnershipEnd> Ownership::supervise() {
                                            : "Frozen until the lease is renewed.");
     }
     if (!kill_at && shipper_->state().is_move_requested) {
-      host_.application.announce("Moving the volume to another host.");
+      host_.application.announce("Leaving the volume, for a move or a restore.");
       host_.application.terminate();
       kill_at = mount::Clock::now() + kMaxTerminationTime;
     } else if (kill_at && mount::Clock::now() >= *kill_at) {

@@ -6,6 +6,8 @@
 
 #include <sys/epoll.h>
 
+#include <algorithm>
+
 #include "clients/volume/host/relayed_stream.hpp"
 
 namespace quorate::volume {
@@ -39,6 +41,10 @@ class RelayedConnection {
   bool is_over() const;
   bool has_responded() const { return responses_.is_over(); }
   bool is_held() const { return responses_.is_held(); }
+  // Whether the client has sent bytes after this time, and the application none since.
+  bool awaits_response(SteadyTime after) const {
+    return requests_.last_read() > std::max(after, responses_.last_read());
+  }
 
  private:
   static constexpr std::uint64_t kApplicationBit = 1ULL << 63;

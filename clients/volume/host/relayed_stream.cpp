@@ -41,6 +41,7 @@ bool RelayedStream::read() {
   }
   if (size < 0) source_.is_reset = source_.is_broken = true;
   has_read_end_ = size <= 0;
+  if (size > 0) last_read_ = SteadyTime::clock::now();
   chunks_.push_back(
       {.bytes = std::string(buffer.data(), buffer.data() + std::max<ssize_t>(size, 0)),
        .ticket = gate_ != nullptr ? gate_->take_ticket() : 0});

@@ -8,6 +8,7 @@
 
 #include "clients/volume/host/relay_sockets.hpp"
 #include "clients/volume/host/response_gate.hpp"
+#include "core/util/waiting.hpp"
 
 namespace quorate::volume {
 
@@ -34,6 +35,8 @@ class RelayedStream {
   bool is_over() const { return has_read_end_ && chunks_.empty(); }
   // Whether the gate was closed in the last call.
   bool is_held() const { return is_held_; }
+  // When it last read any bytes.
+  SteadyTime last_read() const { return last_read_; }
 
  private:
   struct Chunk {
@@ -50,6 +53,7 @@ class RelayedStream {
   const ResponseGate* const gate_;
   std::deque<Chunk> chunks_;
   std::size_t buffered_bytes_;
+  SteadyTime last_read_;
   bool is_held_ = false;
   bool has_read_end_ = false;
 };

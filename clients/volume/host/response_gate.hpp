@@ -16,6 +16,7 @@ class ResponseGate {
   // Call it after the bytes, or the end of their stream, have been read.
   std::uint64_t take_ticket() const { return shipper_.request_all(); }
 
+  void expect_responses(std::size_t count) const { shipper_.expect_tickets(count); }
   // Waits for the ticket's commit up to the limit, but never for the lease.
   bool lets_pass(std::uint64_t ticket, std::chrono::milliseconds limit = {}) const {
     return (!obeys(VolumeRule::hold_responses) || shipper_.wait_for(ticket, limit)) &&

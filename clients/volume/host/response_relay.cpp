@@ -22,6 +22,8 @@ constexpr std::uint64_t kListenerKey = 0;
 constexpr std::uint64_t kWakeKey = 1;
 // No event tells of a renewed lease, or of free descriptors.
 constexpr std::chrono::milliseconds kRelayRetryPause{20};
+// A request that takes longer, such as a long poll, is not worth delaying a commit for.
+constexpr std::chrono::milliseconds kMaxExpectedResponseTime{100};
 
 // Each takes two descriptors, and half of all are left for the cache and the cluster.
 std::size_t max_relayed_connections() {
@@ -58,8 +60,12 @@ class EpollRelay final : public ResponseRelay {
       if (const SteadyTime now = SteadyTime::clock::now(); now >= retry_at_) {
         active_.merge(std::exchange(held_, {}));
         retry_at_ = now + kRelayRetryPause;
+        std::erase_if(awaiting_, [&](std::uint64_t key) {
+          return !connections_.at(key).awaits_response(now - kMaxExpectedResponseTime);
+        });
       }
       for (const std::uint64_t key : std::exchange(active_, {})) advance(key);
+      gate_.expect_responses(awaiting_.size());
       if (std::exchange(has_backlog_, false)) {
         for (std::size_t port = 0; port < listeners_.size(); ++port) accept_clients(port);
       }
@@ -111,6 +117,11 @@ class EpollRelay final : public ResponseRelay {
     const bool had_responded = connection.has_responded();
     const bool has_more = connection.advance();
     if (!had_responded && (connection.has_responded() || connection.is_over())) --responding_;
+    if (!connection.is_over() && connection.awaits_response({})) {
+      awaiting_.insert(key);
+    } else {
+      awaiting_.erase(key);
+    }
     if (connection.is_over()) {
       held_.erase(key);
       connections_.erase(key);
@@ -133,6 +144,7 @@ class EpollRelay final : public ResponseRelay {
   std::map<std::uint64_t, RelayedConnection> connections_;
   std::set<std::uint64_t> active_;
   std::set<std::uint64_t> held_;
+  std::set<std::uint64_t> awaiting_;
   std::uint64_t last_key_ = kWakeKey;
   bool has_backlog_ = false;
   SteadyTime retry_at_;

@@ -20,6 +20,8 @@ class CommitFrames {
   // One of these must be called for each write, once the file has it.
   bool may_commit(const WalFile& wal, ByteRange write);
   void note_without_header(ByteRange write) { add({.begin = 0, .end = write.end}); }
+  // Whether nothing was written since the last commit.
+  bool is_at_rest() const { return recent_end_ == 0; }
 
  private:
   void add(ByteRange write);

@@ -37,7 +37,10 @@ void serve_write(fuse_req_t request, fuse_ino_t, const char* bytes, std::size_t 
 }
 
 void serve_fsync(fuse_req_t request, fuse_ino_t inode, int, fuse_file_info*) {
-  reply_done(request, calls_of(request).sync(inode));
+  VolumeCalls& calls = calls_of(request);
+  // After ENOSYS, the kernel reports success by itself, once it has written mappings back.
+  reply_done(request, calls.waits() ? calls.sync(inode, fuse_req_ctx(request)->pid)
+                                    : std::unexpected(ENOSYS));
 }
 
 }  // namespace
@@ -61,7 +64,8 @@ void add_file_requests(fuse_lowlevel_ops& operations) {
     reply_done(request, calls_of(request).allocate(handle_in(info), mode, offset, size));
   };
   operations.flush = [](fuse_req_t request, fuse_ino_t, fuse_file_info* info) {
-    reply_done(request, calls_of(request).flush(handle_in(info)));
+    VolumeCalls& calls = calls_of(request);
+    reply_done(request, calls.waits() ? calls.flush(handle_in(info)) : std::unexpected(ENOSYS));
   };
   operations.release = [](fuse_req_t request, fuse_ino_t, fuse_file_info* info) {
     calls_of(request).release(std::unique_ptr<FileHandle>(&handle_in(info)));

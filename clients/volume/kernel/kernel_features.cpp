@@ -2,11 +2,11 @@
 
 #include <linux/fuse.h>
 #include <sys/uio.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <utility>
 
+#include "clients/volume/kernel/request_turns.hpp"
 #include "clients/volume/tree/tree_calls.hpp"
 
 namespace quorate::volume {
@@ -41,13 +41,15 @@ void choose_kernel_features(void*, fuse_conn_info* kernel) {
   is_replying_to_init = true;
 }
 
-void spare_capability_requests(fuse_session* session) {
+void choose_transport(fuse_session* session) {
   fuse_custom_io transport{};
   transport.writev = write_to_kernel;
   transport.read = [](int device, void* bytes, std::size_t size, void*) {
-    return ::read(device, bytes, size);
+    // A process mounts once, and exits while libfuse's threads still run.
+    static RequestTurns& turns = *new RequestTurns;
+    return turns.read(device, bytes, size);
   };
-  // If libfuse refuses, writes are only slower.
+  // If libfuse refuses, requests are only slower.
   fuse_session_custom_io(session, &transport, fuse_session_fd(session));
 }
 

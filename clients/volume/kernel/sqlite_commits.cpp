@@ -3,9 +3,11 @@
 #include <fcntl.h>
 
 #include <atomic>
+#include <tuple>
 
 #include "clients/volume/kernel/blank_commits.hpp"
 #include "clients/volume/kernel/commit_frames.hpp"
+#include "clients/volume/kernel/rollback_journal.hpp"
 #include "core/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
@@ -13,9 +15,6 @@ namespace {
 
 // https://sqlite.org/fileformat.html
 constexpr std::string_view kDatabaseMagic{"SQLite format 3\0", 16};
-constexpr std::string_view kRollbackMagic = "\xd9\xd5\x05\xf9\x20\xa1\x63\xd7";
-constexpr std::string_view kRollbackSuffix = "-journal";
-constexpr std::size_t kRollbackHeaderBytes = 28;
 
 // SQLite takes such a database for corrupt, so no commit ends like that. A copy in progress does.
 bool lacks_last_page(std::string_view header, std::uint64_t file_bytes) {
@@ -26,6 +25,17 @@ bool lacks_last_page(std::string_view header, std::uint64_t file_bytes) {
     return false;
   const PageLayout layout = layout_of(header, 0);
   return file_bytes + layout.page_bytes <= layout.file_bytes();
+}
+
+// A transaction over several databases commits by deleting its super-journal, which may lie outside
+// this volume: https://sqlite.org/atomiccommit.html
+// Each of its journals ends with that file's name and the magic.
+bool may_name_super_journal(VolumeTree& tree, InodeId journal) {
+  const OrErrno<struct stat> status = tree.status(journal);
+  if (!status) return true;
+  const std::uint64_t at = static_cast<std::uint64_t>(status->st_size) - kRollbackMagic.size();
+  const OrErrno<std::string> last_bytes = tree.read(journal, at, kRollbackMagic.size());
+  return !last_bytes || *last_bytes == kRollbackMagic;
 }
 
 }  // namespace
@@ -42,6 +52,8 @@ struct SqliteCommits::WatchedFile {
   std::mutex mutex;
   // The first kHeaderBytes, if they were read since their last change.
   std::optional<std::string> header;
+  // A write has left a journal's header without the magic. The copy of a live one never has that.
+  bool has_begun_journal = false;
   CommitFrames commit_frames;
   BlankCommits blank_commits;
 };
@@ -62,7 +74,9 @@ void SqliteCommits::close(const Use& use) {
   const InodeId inode = use.file->inode;
   const std::lock_guard lock(mutex_);
   if (use.reads_and_writes) --use.file->reading_uses;
-  if (--use.file->uses == 0) files_.erase(inode);
+  if (--use.file->uses > 0) return;
+  files_.erase(inode);
+  versions_.forget(inode);
 }
 
 OrErrno<SqliteCommits::Written> SqliteCommits::write(const Use& use, std::uint64_t offset,
@@ -83,15 +97,17 @@ OrErrno<SqliteCommits::Written> SqliteCommits::write(const Use& use, std::uint64
   Written written{.bytes = *size};
   if (const auto wal =
           WalFile::parse(*header, std::bind_front(&VolumeTree::read, &tree_, file.inode))) {
-    const OrErrno<bool> may_commit = may_commit_wal(use, name, *wal, stored);
+    const OrErrno<bool> may_commit = may_commit_wal(use, *wal, stored);
     if (!may_commit) return std::unexpected(may_commit.error());
     written.may_commit = *may_commit && obeys(VolumeRule::wait_at_commit_frame);
   } else if (name.name.ends_with(kWalSuffix)) {
     file.commit_frames.note_without_header(stored.range());
     written.may_commit = obeys(VolumeRule::wait_at_unknown_wal);
   } else if (offset < kRollbackHeaderBytes &&
-             (name.name.ends_with(kRollbackSuffix) || former->starts_with(kRollbackMagic))) {
-    written.may_commit = obeys(VolumeRule::wait_at_journal_header);
+             (name.name.ends_with(kRollbackSuffix) || is_live_journal(*former))) {
+    if (is_begun_journal(*header) && !is_live_journal(*header)) file.has_begun_journal = true;
+    written.may_commit =
+        !continues_journal(*former, *header) && obeys(VolumeRule::wait_at_journal_header);
   } else if (use.reads_and_writes && header->starts_with(kDatabaseMagic)) {
     lock.unlock();
     written.may_commit =
@@ -125,6 +141,50 @@ bool SqliteCommits::is_in_use(InodeId inode) {
   return file && file->reading_uses > 0;
 }
 
+JournalStage SqliteCommits::stage_of(InodeId inode) {
+  const std::shared_ptr<WatchedFile> journal = find_journal(inode);
+  if (!journal) return JournalStage::none;
+  const std::lock_guard lock(journal->mutex);
+  const std::string header = header_of(*journal).value_or("");
+  if (!journal->has_begun_journal || !is_begun_journal(header)) return JournalStage::none;
+  if (journal->inode == inode)
+    return is_live_journal(header) ? JournalStage::live : JournalStage::begun;
+  if (!is_live_journal(header) || (may_name_super_journal(tree_, journal->inode) &&
+                                   obeys(VolumeRule::wait_before_super_journal)))
+    return JournalStage::none;
+  return JournalStage::live;
+}
+
+bool SqliteCommits::is_unfinished_journal(InodeId inode) {
+  const std::shared_ptr<WatchedFile> journal = find_journal(inode);
+  if (!journal || journal->inode != inode) return false;
+  const std::lock_guard lock(journal->mutex);
+  return is_begun_journal(header_of(*journal).value_or(""));
+}
+
+std::shared_ptr<SqliteCommits::WatchedFile> SqliteCommits::find_journal(InodeId inode) {
+  const std::optional<FileName> file = tree_.name_of(inode);
+  if (!file) return nullptr;
+  std::string database = file->name;
+  if (database.ends_with(kRollbackSuffix))
+    database.resize(database.size() - kRollbackSuffix.size());
+  if (!find_in_use(file->directory, database)) return nullptr;
+  return find_in_use(file->directory, database + std::string(kRollbackSuffix));
+}
+
+std::string SqliteCommits::header_in_use(InodeId directory, std::string_view name) {
+  const std::shared_ptr<WatchedFile> file = find_in_use(directory, name);
+  if (!file) return {};
+  const std::lock_guard lock(file->mutex);
+  return header_of(*file).value_or("");
+}
+
+InodeId SqliteCommits::database_beside(InodeId wal) {
+  const FileName name = tree_.name_of(wal).value_or(FileName{});
+  const auto database = find_in_use(name.directory, database_of_wal(name.name));
+  return database ? database->inode : 0;
+}
+
 OrErrno<std::string> SqliteCommits::header_of(WatchedFile& file) {
   if (file.header) return *file.header;
   OrErrno<std::string> header = tree_.read(file.inode, 0, kHeaderBytes);
@@ -136,9 +196,16 @@ OrErrno<std::size_t> SqliteCommits::store(WatchedFile& file, std::string_view he
                                           const WalWrite& write) {
   if (write.at < kHeaderBytes || header.size() < kHeaderBytes) file.header.reset();
   const auto wal = WalFile::parse(header, std::bind_front(&VolumeTree::read, &tree_, file.inode));
+  if (write.at < kWalHeaderBytes) {
+    versions_.forget(file.inode);
+  } else if (wal && !versions_.follows(file.inode)) {
+    if (const InodeId database = database_beside(file.inode))
+      versions_.follow(file.inode, wal->layout(), database);
+  }
+  const WriteHints hints = versions_.hints_for(file.inode, write);
   if (!wal) {
     file.blank_commits = {};
-    return tree_.write(file.inode, write.at, write.bytes);
+    return tree_.write(file.inode, write.at, write.bytes, {}, hints);
   }
   const std::uint64_t recorded = tree_.wal_commit_end(file.inode);
   const std::uint64_t end = file.blank_commits.before_write(*wal, write, recorded);
@@ -148,11 +215,28 @@ OrErrno<std::size_t> SqliteCommits::store(WatchedFile& file, std::string_view he
   if (end != recorded && write.range().end > kWalHeaderBytes) {
     if (auto lowered = tree_.write(file.inode, 0, {}, end); !lowered) return lowered;
   }
-  return tree_.write(file.inode, write.at, write.bytes, end);
+  const bool is_restart = ends_all_frames(file, *wal, write);
+  const OrErrno<std::size_t> size = tree_.write(file.inode, write.at, write.bytes, end, hints);
+  // The nodes then never store the old frames as blocks. If this fails, they merely do.
+  if (is_restart && size == write.bytes.size())
+    std::ignore = tree_.allocate(file.inode, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE,
+                                 kBlockBytes, kMaxFileBytes);
+  return size;
 }
 
-OrErrno<bool> SqliteCommits::may_commit_wal(const Use& use, const FileName& name,
-                                            const WalFile& wal, const WalWrite& write) {
+// A header with new salts makes all frames invalid, unless some were written ahead of it.
+bool SqliteCommits::ends_all_frames(const WatchedFile& file, const WalFile& wal,
+                                    const WalWrite& write) {
+  if (write.at != 0 || write.bytes.size() > kBlockBytes || !file.commit_frames.is_at_rest() ||
+      file.reading_uses == 0 || !mount::layout_of_wal(write.bytes))
+    return false;
+  const std::string first = wal.frame(0);
+  return wal.is_valid(wal.header_before(0), first) && !mount::has_salts_of(write.bytes, first) &&
+         database_beside(file.inode) != 0;
+}
+
+OrErrno<bool> SqliteCommits::may_commit_wal(const Use& use, const WalFile& wal,
+                                            const WalWrite& write) {
   WatchedFile& file = *use.file;
   const bool may_commit = file.commit_frames.may_commit(wal, write.range());
   const std::uint64_t recorded = tree_.wal_commit_end(file.inode);
@@ -160,7 +244,7 @@ OrErrno<bool> SqliteCommits::may_commit_wal(const Use& use, const FileName& name
   if (wal.error() != 0) return std::unexpected(wal.error());
   if (end == recorded) return may_commit;
   // A copy of a WAL may be torn, and must keep its bytes.
-  if (!use.reads_and_writes || !find_in_use(name.directory, database_of_wal(name.name))) {
+  if (!use.reads_and_writes || database_beside(file.inode) == 0) {
     file.blank_commits = {};
     return may_commit;
   }
@@ -176,10 +260,8 @@ bool SqliteCommits::may_commit_database(InodeId inode, const FileName& name,
       find_in_use(name.directory, name.name + std::string(kWalSuffix)))
     return false;
   // A recovery would undo the write. A journal that an earlier mode has left lacks the magic.
-  if (const auto journal = find_in_use(name.directory, name.name + std::string(kRollbackSuffix))) {
-    const std::lock_guard lock(journal->mutex);
-    if (header_of(*journal).value_or("").starts_with(kRollbackMagic)) return false;
-  }
+  if (is_live_journal(header_in_use(name.directory, name.name + std::string(kRollbackSuffix))))
+    return false;
   const OrErrno<struct stat> status = tree_.status(inode);
   return !status || !lacks_last_page(header, static_cast<std::uint64_t>(status->st_size));
 }

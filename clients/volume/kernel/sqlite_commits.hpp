@@ -8,10 +8,14 @@
 #include <memory>
 #include <mutex>
 
+#include "clients/volume/kernel/page_versions.hpp"
 #include "clients/volume/kernel/wal_file.hpp"
 #include "clients/volume/tree/volume_tree.hpp"
 
 namespace quorate::volume {
+
+// See rollback_journal.hpp.
+enum class JournalStage : std::uint8_t { none, begun, live };
 
 class SqliteCommits {
   struct WatchedFile;
@@ -40,19 +44,32 @@ class SqliteCommits {
   void note_change(InodeId inode);
   // Whether it is open for reading and writing.
   bool is_in_use(InodeId inode);
+  // Returns `none` unless it is a journal that SQLite is writing, or a database whose transaction
+  // will commit by such a journal. An fsync of those only orders writes, and the cluster gets all
+  // in their order anyway.
+  JournalStage stage_of(InodeId inode);
+  // Whether it is a begun journal beside a database that is in use. It may be a copy.
+  bool is_unfinished_journal(InodeId inode);
 
  private:
   std::shared_ptr<WatchedFile> find(InodeId inode);
   // Returns null unless the file is replicated and in use.
   std::shared_ptr<WatchedFile> find_in_use(InodeId directory, std::string_view name);
-  // These three require the file's mutex.
+  // Takes a database or its rollback journal. Returns the journal if both are in use.
+  std::shared_ptr<WatchedFile> find_journal(InodeId inode);
+  // Returns an empty string unless find_in_use() finds it. The caller holds no file's mutex.
+  std::string header_in_use(InodeId directory, std::string_view name);
+  // Returns 0 unless the WAL lies beside a database that is in use.
+  InodeId database_beside(InodeId wal);
+  // These four require the file's mutex.
   OrErrno<std::string> header_of(WatchedFile& file);
   OrErrno<std::size_t> store(WatchedFile& file, std::string_view header, const WalWrite& write);
-  OrErrno<bool> may_commit_wal(const Use& use, const FileName& name, const WalFile& wal,
-                               const WalWrite& write);
+  bool ends_all_frames(const WatchedFile& file, const WalFile& wal, const WalWrite& write);
+  OrErrno<bool> may_commit_wal(const Use& use, const WalFile& wal, const WalWrite& write);
   bool may_commit_database(InodeId inode, const FileName& name, std::string_view header);
 
   VolumeTree& tree_;
+  PageVersions versions_;
   // Guards the following, and is never held during a call of the tree.
   std::mutex mutex_;
   std::map<InodeId, std::shared_ptr<WatchedFile>> files_;

@@ -90,11 +90,31 @@ OrErrno<std::uint64_t> VolumeCalls::seek(InodeId inode, std::uint64_t offset, in
   return whence == SEEK_DATA ? offset : size;
 }
 
-OrErrno<void> VolumeCalls::sync(InodeId inode) {
+// After a new journal, SQLite flushes its directory. Other threads may do that for their own files.
+bool VolumeCalls::only_orders_writes(InodeId inode, std::uint32_t thread) {
+  const bool is_before_commit = sqlite_.stage_of(inode) != JournalStage::none;
+  std::unique_lock lock(mutex_);
+  if (is_before_commit) {
+    syncing_thread_ = thread;
+    synced_file_ = inode;
+    return true;
+  }
+  if (thread == 0 || thread != syncing_thread_) return false;
+  syncing_thread_ = 0;
+  const InodeId file = synced_file_;
+  lock.unlock();
+  const std::optional<FileName> name = tree_.name_of(file);
+  return name && name->directory == inode && sqlite_.stage_of(file) == JournalStage::begun;
+}
+
+OrErrno<void> VolumeCalls::sync(InodeId inode, std::uint32_t thread) {
+  if (only_orders_writes(inode, thread)) return {};
   return settle<void>({}, is_due(VolumeRule::wait_at_fsync, inode));
 }
 
 OrErrno<void> VolumeCalls::flush(const FileHandle& file) {
+  // SQLite deletes it next, and a program that copies it has yet to close the database. Both wait.
+  if (file.use.reads_and_writes && sqlite_.is_unfinished_journal(file.inode)) return {};
   const bool may_be_mapped = file.use.reads_and_writes && file.earlier_write_backs != write_backs_;
   return settle<void>(
       {}, (file.has_changed || may_be_mapped) && is_due(VolumeRule::wait_at_close, file.inode));

@@ -7,6 +7,7 @@
 #include <atomic>
 #include <cerrno>
 #include <memory>
+#include <mutex>
 
 #include "clients/volume/kernel/sqlite_commits.hpp"
 #include "clients/volume/sync/shipper.hpp"
@@ -35,6 +36,7 @@ class VolumeCalls {
       : tree_(tree), shipper_(shipper), waits_(waits), sqlite_(tree) {}
 
   VolumeTree& tree() { return tree_; }
+  bool waits() const { return waits_; }
 
   // Ignores O_TRUNC, which is a change_status(). `is_new` is for a file that the same open() has
   // made with tree().create(): its name is waited for together with its bytes.
@@ -44,7 +46,8 @@ class VolumeCalls {
   OrErrno<std::size_t> write_back(FileHandle& file, std::uint64_t offset, std::string_view bytes);
   OrErrno<void> allocate(FileHandle& file, int mode, std::uint64_t offset, std::uint64_t size);
   OrErrno<std::uint64_t> seek(InodeId inode, std::uint64_t offset, int whence);
-  OrErrno<void> sync(InodeId inode);
+  // `thread` is the caller's id, or 0 if that is unknown.
+  OrErrno<void> sync(InodeId inode, std::uint32_t thread = 0);
   // For each close() of a descriptor. release() follows the last one.
   OrErrno<void> flush(const FileHandle& file);
   void release(std::unique_ptr<FileHandle> file);
@@ -66,6 +69,7 @@ class VolumeCalls {
   template <typename Value>
   OrErrno<Value> settle(OrErrno<Value> outcome, bool must_wait);
   bool is_due(VolumeRule rule, InodeId inode);
+  bool only_orders_writes(InodeId inode, std::uint32_t thread);
   bool is_replicated(InodeId directory, std::string_view name);
 
   VolumeTree& tree_;
@@ -74,6 +78,10 @@ class VolumeCalls {
   SqliteCommits sqlite_;
   // The kernel writes a mapping back through any handle of its file, so these count for all.
   std::atomic<std::uint64_t> write_backs_ = 0;
+  // Guards the next two, which are of the last sync() that came before a commit of SQLite.
+  std::mutex mutex_;
+  std::uint32_t syncing_thread_ = 0;
+  InodeId synced_file_ = 0;
 };
 
 }  // namespace quorate::volume

@@ -55,7 +55,7 @@ Result<void> VolumeMount::start(const std::filesystem::path& directory, VolumeCa
         "a program has written to " + directory.string() +
         " while it was not mounted. Stop that program, and move its files away.");
   }
-  spare_capability_requests(*session);
+  choose_transport(*session);
   session_.serve();
   return {};
 }

@@ -6,9 +6,9 @@
 #include <string>
 #include <utility>
 
-#include "clients/fuse/wal_format.hpp"
 #include "clients/volume/tree/tree_calls.hpp"
 #include "engines/sqlite/pages/page_layout.hpp"
+#include "engines/sqlite/pages/wal_format.hpp"
 
 namespace quorate::volume {
 

@@ -76,8 +76,10 @@ Result<std::string> ClusterVolume::post(std::string_view route, std::string body
   constexpr std::size_t kBytesPerMs = 1'000;
   // The node's own response to a timeout should arrive first.
   constexpr std::chrono::milliseconds kResponseTime{500};
+  // Attempts that overlap count as one.
+  const unsigned attempt = failures + 1;
   const auto time =
-      kTimes.after_failures(failures + 1) + std::chrono::milliseconds(body.size() / kBytesPerMs);
+      kTimes.after_failures(attempt) + std::chrono::milliseconds(body.size() / kBytesPerMs);
   const auto began = std::chrono::steady_clock::now();
   Result<std::string> response =
       cluster_.try_for_body({.path = "/db/" + url_encoded(address_.name) + std::string(route) +
@@ -93,7 +95,7 @@ Result<std::string> ClusterVolume::post(std::string_view route, std::string body
     failures = 0;
     return response;
   }
-  if (std::chrono::steady_clock::now() - began > time / 2) ++failures;
+  if (std::chrono::steady_clock::now() - began > time / 2) failures = attempt;
   Error& error = response.error();
   if (error.reason == ErrorReason::unknown_database) {
     error.message =

@@ -1,10 +1,17 @@
 #include "clients/volume/sync/owner_channel.hpp"
 
+#include <algorithm>
+
 #include "clients/volume/sync/link_faults.hpp"
 #include "core/util/waiting.hpp"
+#include "core/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
 namespace {
+
+// Each of two commits may wait for the other, if a late copy or a new leader has made one of their
+// responses untrue.
+constexpr std::chrono::milliseconds kMaxNeighbourWait{250};
 
 std::unexpected<ShippingFailure> lost_ownership(std::string message) {
   return std::unexpected(ShippingFailure{
@@ -34,21 +41,58 @@ auto outlast_faults(const std::stop_token& stop, const Request& request) {
 
 }  // namespace
 
-OwnerChannel::OrFailure<void> OwnerChannel::commit(std::vector<Change> changes, bool ends_import) {
-  const VolumeStep step{CommitStep{.epoch = epoch_,
-                                   .mount = mount_,
-                                   .version = version_,
-                                   .ends_import = ends_import,
-                                   .changes = std::move(changes)}};
-  const Result<StepOutcome> outcome =
-      outlast_faults(stop_.get_token(), [&] { return link_.try_step(step); });
-  if (!outcome) return final_failure(outcome.error());
-  OrFailure<void> accepted = accept(outcome->state, outcome->has_garbage);
-  if (!accepted) return accepted;
-  if (outcome->verdict != StepOutcome::Verdict::done)
-    return lost_ownership("The volume has changes that this host did not make.");
-  version_ = outcome->state.version;
+CommitStep OwnerChannel::prepare(std::vector<Change> changes, bool ends_import) {
+  const std::scoped_lock lock(mutex_);
+  CommitStep step{.epoch = epoch_,
+                  .mount = mount_,
+                  .version = prepared_,
+                  .ends_import = ends_import,
+                  .changes = std::move(changes)};
+  prepared_ = step.version_after();
+  return step;
+}
+
+OwnerChannel::OrFailure<void> OwnerChannel::commit(CommitStep prepared) {
+  const std::uint64_t before = prepared.version;
+  const std::uint64_t after = prepared.version_after();
+  const VolumeStep step{std::move(prepared)};
+  while (!is_confirmed(after)) {
+    const bool may_be_early = !is_confirmed(before);
+    const Result<StepOutcome> outcome =
+        outlast_faults(stop_.get_token(), [&] { return link_.try_step(step); });
+    if (!outcome) return final_failure(outcome.error());
+    if (auto accepted = accept(outcome->state, outcome->has_garbage); !accepted) return accepted;
+    const std::uint64_t found = outcome->state.version;
+    const bool is_early = may_be_early && found < before;
+    std::unique_lock lock(mutex_);
+    if (outcome->verdict == StepOutcome::Verdict::done ||
+        (is_early && !obeys(VolumeRule::resend_early_commit))) {
+      confirmed_ = std::max(confirmed_, after);
+      confirmation_.notify_all();
+    }
+    if (confirmed_ >= after) break;
+    // The cluster recognises a repetition only of its last commit, whose response then decides.
+    const bool is_superseded = found > after && found <= prepared_;
+    if (!is_early && !is_superseded)
+      return lost_ownership("The volume has changes that this host did not make.");
+    confirmation_.wait_for(lock, kMaxNeighbourWait, [&] {
+      return confirmed_ >= (is_early ? before : after) || stop_.stop_requested();
+    });
+    if (stop_.stop_requested())
+      return final_failure({ErrorCode::shutting_down, "The host is stopping."});
+  }
   return {};
+}
+
+void OwnerChannel::cancel() {
+  stop_.request_stop();
+  const std::scoped_lock lock(mutex_);
+  confirmation_.notify_all();
+}
+
+bool OwnerChannel::is_confirmed(std::uint64_t version) const {
+  const std::scoped_lock lock(mutex_);
+  return confirmed_ >= version;
 }
 
 OwnerChannel::OrFailure<std::vector<Change>> OwnerChannel::fetch(

@@ -1,8 +1,9 @@
 // An owner's requests to the cluster. Each response shows whether the ownership continues.
 //
-// Threads: any, but one commit at a time. Calls block.
+// Threads: any. Calls block.
 #pragma once
 
+#include <condition_variable>
 #include <expected>
 #include <mutex>
 #include <stop_token>
@@ -17,14 +18,22 @@ class OwnerChannel {
   using OrFailure = std::expected<T, ShippingFailure>;
 
   OwnerChannel(VolumeLink& link, MountId mount, const VolumeState& state)
-      : link_(link), mount_(mount), epoch_(state.epoch), version_(state.version), state_(state) {}
+      : link_(link),
+        mount_(mount),
+        epoch_(state.epoch),
+        prepared_(state.version),
+        confirmed_(state.version),
+        state_(state) {}
 
+  // Builds on the commit that was prepared before it. Each must be passed to commit(), where they
+  // may overlap. The success of one implies that of all before it.
+  CommitStep prepare(std::vector<Change> changes, bool ends_import);
   // These two retry after passing faults, until cancel().
-  OrFailure<void> commit(std::vector<Change> changes, bool ends_import);
+  OrFailure<void> commit(CommitStep prepared);
   OrFailure<std::vector<Change>> fetch(const std::vector<BlockPlace>& wanted);
   // Collects some garbage, or else only refreshes the state. Returns true if garbage remains.
   OrFailure<bool> tidy();
-  void cancel() { stop_.request_stop(); }
+  void cancel();
 
   // Fails unless the state is of this ownership.
   OrFailure<void> accept(const VolumeState& state, std::optional<bool> has_garbage = {});
@@ -32,16 +41,19 @@ class OwnerChannel {
 
  private:
   bool has_garbage() const;
+  bool is_confirmed(std::uint64_t version) const;
 
   VolumeLink& link_;
   const MountId mount_;
   const std::uint64_t epoch_;
-  // After the last commit. Only commit() uses it.
-  std::uint64_t version_;
   std::stop_source stop_;
 
   // Guards all below.
   mutable std::mutex mutex_;
+  std::condition_variable confirmation_;
+  // The versions after the last commit that was prepared, and the last that has succeeded.
+  std::uint64_t prepared_;
+  std::uint64_t confirmed_;
   VolumeState state_;
   // An earlier owner may have left some.
   bool has_garbage_ = true;

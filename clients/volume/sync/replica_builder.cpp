@@ -30,7 +30,7 @@ Result<void> ReplicaBuilder::apply(const Change& change) {
     return fail(ErrorCode::corrupt, "The volume has more than " + std::to_string(kMaxFiles) +
                                         " files, which is a host's limit.");
   }
-  return std::visit([this](const auto& row) { return apply_row(row); }, change);
+  return std::visit([this](const auto& row) { return this->apply_row(row); }, change);
 }
 
 Result<void> ReplicaBuilder::apply_row(const CutRow& row) {
@@ -67,6 +67,10 @@ Result<void> ReplicaBuilder::apply_row(const NameRow& row) {
   replica_.add_name({row.directory, row.name, row.inode});
   unchecked_.insert({row.directory, row.inode});
   return {};
+}
+
+Result<void> ReplicaBuilder::apply_row(const EditRow& row) {
+  return invalid_tree(row.place.inode, "has an edit in place of a block");
 }
 
 Result<void> ReplicaBuilder::complete(const VolumeState& state) {

@@ -26,6 +26,7 @@ class ReplicaBuilder {
   Result<void> apply_row(const BlockRow& row);
   Result<void> apply_row(const InodeRow& row);
   Result<void> apply_row(const NameRow& row);
+  static Result<void> apply_row(const EditRow& row);
   Result<void> check_inode(InodeId id, InodeSet& rooted);
   // `rooted` has the directories that are known to be below the root.
   Result<void> check_ancestors(InodeId directory, InodeSet& rooted) const;

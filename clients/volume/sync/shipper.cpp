@@ -18,6 +18,10 @@ namespace {
 constexpr std::chrono::milliseconds kShippingDelay{50};
 constexpr std::chrono::milliseconds kIdleShipperPause{1'000};
 constexpr std::chrono::milliseconds kCollectionPause{10};
+// See expect_tickets().
+constexpr std::chrono::milliseconds kSharingPause{20};
+// The shipper has a thread for each.
+constexpr std::size_t kMaxCommitsInFlight = 2;
 
 // A ticket is the number of a batch. The tree calls in with its lock held, so this class never
 // calls the tree with its own.
@@ -30,11 +34,13 @@ class BatchShipper final : public Shipper, private TreeUplink {
     outbox_.connect(this);
     if (const auto owned = channel_.accept(channel_.state()); !owned) stop(owned.error());
     thread_ = std::thread([this] { ship_in_background(); });
+    second_thread_ = std::thread([this] { ship_beside(); });
   }
 
   ~BatchShipper() override {
     release();
     thread_.join();
+    second_thread_.join();
     outbox_.connect(nullptr);
   }
 
@@ -50,6 +56,12 @@ class BatchShipper final : public Shipper, private TreeUplink {
   std::uint64_t request_all() override { return request(outbox_.latest_batch()); }
   std::uint64_t request_commit() override { return request(outbox_.next_batch()); }
 
+  void expect_tickets(std::size_t count) override {
+    const Lock lock(mutex_);
+    expected_tickets_ = count;
+    wake_threads();
+  }
+
   bool wait_for(std::uint64_t ticket, std::chrono::milliseconds limit) override {
     Lock lock(mutex_);
     if (limit.count() > 0)
@@ -63,6 +75,7 @@ class BatchShipper final : public Shipper, private TreeUplink {
       is_stopped_ = is_released_ = true;
       progress_.notify_all();
       work_.notify_one();
+      second_work_.notify_one();
     }
     channel_.cancel();
   }
@@ -79,10 +92,11 @@ class BatchShipper final : public Shipper, private TreeUplink {
     work_.notify_one();
   }
 
-  // The shipper's thread commits, so that the writer can fill the next batch meanwhile.
+  // The shipper's threads commit, so that the writer can fill the next batch meanwhile.
   bool wait_until_taken(std::uint64_t batch) override {
-    request(batch);
     Lock lock(mutex_);
+    full_ = std::max(full_, batch);
+    wake_threads();
     progress_.wait(lock, [&] { return is_released_ || (!is_stopped_ && taken_ >= batch); });
     return !is_released_;
   }
@@ -103,10 +117,28 @@ class BatchShipper final : public Shipper, private TreeUplink {
     return committed_ >= batch;
   }
 
+  bool may_begin(std::uint64_t batch) const {
+    return batch > taken_ && !is_stopped_ && !is_taking_ && in_flight_ < kMaxCommitsInFlight;
+  }
+
+  // Returns when one of the shipper's threads should begin a commit.
+  SteadyTime commit_due() const {
+    if (may_begin(full_)) return {};
+    if (!may_begin(requested_)) return SteadyTime::max();
+    return tickets_ < expected_tickets_ ? last_begun_ + kSharingPause : SteadyTime();
+  }
+
+  void wake_threads() {
+    const SteadyTime due = commit_due();
+    if (due < sleeps_until_) work_.notify_one();
+    if (in_flight_ > 0 && due == SteadyTime()) second_work_.notify_one();
+  }
+
   std::uint64_t request(std::uint64_t batch) {
     const Lock lock(mutex_);
     requested_ = std::max(requested_, batch);
-    if (requested_ > committed_ && !is_committing_) work_.notify_one();
+    if (batch > taken_) ++tickets_;
+    wake_threads();
     return batch;
   }
 
@@ -114,7 +146,7 @@ class BatchShipper final : public Shipper, private TreeUplink {
     Lock lock(mutex_);
     if (!obeys(VolumeRule::wait_for_own_commit)) batch = std::min(batch, committed_ + 1);
     while (!is_released_ && !is_committed(batch)) {
-      if (is_stopped_ || is_committing_) {
+      if (!may_begin(batch)) {
         progress_.wait(lock);
       } else {
         commit_next(lock);
@@ -124,13 +156,16 @@ class BatchShipper final : public Shipper, private TreeUplink {
   }
 
   void commit_next(Lock& lock) {
-    is_committing_ = true;
+    is_taking_ = true;
+    ++in_flight_;
+    tickets_ = 0;
+    last_begun_ = SteadyTime::clock::now();
+    const std::uint64_t batch = taken_ + 1;
     // This batch has all that was due. An earlier timer would split the next commit of SQLite.
-    if (shipping_due_ != SteadyTime::max())
-      shipping_due_ = SteadyTime::clock::now() + kShippingDelay;
+    if (shipping_due_ != SteadyTime::max()) shipping_due_ = last_begun_ + kShippingDelay;
     lock.unlock();
     if (const auto sent = send_batch(); sent) {
-      finish_commit();
+      finish_commit(batch);
     } else {
       stop(sent.error());
     }
@@ -140,22 +175,25 @@ class BatchShipper final : public Shipper, private TreeUplink {
   OwnerChannel::OrFailure<void> send_batch() {
     Result<std::vector<Change>> changes = outbox_.take_batch();
     if (!changes) return std::unexpected(ShippingFailure{.error = changes.error()});
+    CommitStep step = channel_.prepare(std::move(*changes), ends_import_.exchange(false));
     {
       const Lock lock(mutex_);
       ++taken_;
+      is_taking_ = false;
+      wake_threads();
     }
     progress_.notify_all();
-    return channel_.commit(std::move(*changes), ends_import_.exchange(false));
+    return channel_.commit(std::move(step));
   }
 
-  void finish_commit() {
+  void finish_commit(std::uint64_t batch) {
     outbox_.set_max_bytes(channel_.state().max_bytes);
     {
       const Lock lock(mutex_);
-      ++committed_;
-      is_committing_ = false;
+      committed_ = std::max(committed_, batch);
+      --in_flight_;
       tidying_due_ = SteadyTime::clock::now() + kIdleShipperPause;
-      if (requested_ > committed_) work_.notify_one();
+      wake_threads();
     }
     progress_.notify_all();
     if (options_.on_commit) options_.on_commit();
@@ -180,7 +218,7 @@ class BatchShipper final : public Shipper, private TreeUplink {
     Lock lock(mutex_);
     while (!is_stopped_) {
       const SteadyTime now = SteadyTime::clock::now();
-      if (requested_ > committed_ && !is_committing_) {
+      if (now >= commit_due()) {
         commit_next(lock);
       } else if (now >= shipping_due_) {
         shipping_due_ = SteadyTime::max();
@@ -189,10 +227,21 @@ class BatchShipper final : public Shipper, private TreeUplink {
         lock.lock();
       } else if (now >= tidying_due_) {
         tidying_due_ = now + kIdleShipperPause;
-        if (!is_committing_ && shipping_due_ == SteadyTime::max()) tidy(lock);
+        if (in_flight_ == 0 && shipping_due_ == SteadyTime::max()) tidy(lock);
       } else {
-        const SteadyTime due = std::min(shipping_due_, tidying_due_);
-        work_.wait_until(lock, due);
+        sleeps_until_ = std::min({commit_due(), shipping_due_, tidying_due_});
+        work_.wait_until(lock, sleeps_until_);
+      }
+    }
+  }
+
+  void ship_beside() {
+    Lock lock(mutex_);
+    while (!is_stopped_) {
+      if (commit_due() == SteadyTime()) {
+        commit_next(lock);
+      } else {
+        second_work_.wait(lock);
       }
     }
   }
@@ -211,18 +260,29 @@ class BatchShipper final : public Shipper, private TreeUplink {
   OwnerChannel channel_;
   std::atomic<bool> ends_import_ = false;
   std::thread thread_;
+  std::thread second_thread_;
 
   // Guards all below.
   std::mutex mutex_;
-  // The first wakes the callers, and the second the shipper's thread.
+  // The first wakes the callers, and the others the shipper's threads.
   std::condition_variable progress_;
   std::condition_variable work_;
+  std::condition_variable second_work_;
   std::uint64_t requested_ = 0;
+  // The last batch that has made a writer wait for room.
+  std::uint64_t full_ = 0;
   std::uint64_t taken_ = 0;
   std::uint64_t committed_ = 0;
-  bool is_committing_ = false;
+  std::size_t in_flight_ = 0;
+  // Those of the next batch, and those that are still to come.
+  std::size_t tickets_ = 0;
+  std::size_t expected_tickets_ = 0;
+  bool is_taking_ = false;
   bool is_stopped_ = false;
   bool is_released_ = false;
+  SteadyTime last_begun_;
+  // Of the first thread.
+  SteadyTime sleeps_until_;
   SteadyTime shipping_due_ = SteadyTime::max();
   SteadyTime tidying_due_ = SteadyTime::clock::now() + kIdleShipperPause;
 };

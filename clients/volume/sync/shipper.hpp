@@ -35,7 +35,7 @@ class Shipper {
   virtual ~Shipper() = default;
 
   // Returns true once the cluster has all changes made before the call, and false only after
-  // release(). It commits on this thread unless a commit is in flight. Waiters share a commit.
+  // release(). It commits on this thread unless two commits are in flight. Waiters share a commit.
   [[nodiscard]] virtual bool wait_for_all() = 0;
   // The same, with a commit that begins after the call, even an empty one (see TakeStep).
   [[nodiscard]] virtual bool confirm_ownership() = 0;
@@ -46,6 +46,9 @@ class Shipper {
   // wait_for_all() and confirm_ownership() wait for, and have the shipper's thread commit at once.
   virtual std::uint64_t request_all() = 0;
   virtual std::uint64_t request_commit() = 0;
+  // So many calls of request_all() are about to come. Until half of all have come, their commit
+  // keeps a short distance from the last one: its cost hardly depends on how many share it.
+  virtual void expect_tickets(std::size_t count) = 0;
   // Returns false after the limit, which may be 0, or after release().
   [[nodiscard]] virtual bool wait_for(std::uint64_t ticket, std::chrono::milliseconds limit) = 0;
 

@@ -57,6 +57,8 @@ OrObstacle<std::string> CachedBlocks::read_blocks(InodeId inode, std::uint32_t f
       std::memset(bytes.data() + start_of_block(index), 0, kBlockBytes);
     } else if (block_checksum(nth_block(bytes, index)) != expected &&
                obeys(VolumeRule::check_cached_blocks)) {
+      // A copy would hide the damage from the repair, and this read would be repeated for ever.
+      forget_copy(place);
       return std::unexpected(Obstacle{.kind = Obstacle::Kind::damage, .place = place});
     }
   }
@@ -64,6 +66,13 @@ OrObstacle<std::string> CachedBlocks::read_blocks(InodeId inode, std::uint32_t f
 }
 
 OrObstacle<std::string> CachedBlocks::read(InodeId inode, std::uint64_t offset, std::size_t size) {
+  std::string copied;
+  for (BlockPlace place{inode, block_of_offset(offset)};; ++place.number) {
+    const RecentBlocks::Copy& copy = recent_.slot_of(place);
+    if (!copy.is_of(place, checksums_.at(place))) break;
+    copied.append(copy.bytes, (offset + copied.size()) % kBlockBytes, size - copied.size());
+    if (copied.size() == size) return copied;
+  }
   OrObstacle<std::string> bytes =
       read_blocks(inode, block_of_offset(offset), blocks_up_to(offset + size));
   if (bytes) bytes->erase(0, offset % kBlockBytes).resize(size);
@@ -74,14 +83,24 @@ OrObstacle<std::size_t> CachedBlocks::write(InodeId inode, std::uint64_t offset,
                                             std::string_view bytes) {
   // A short write can end in any of the blocks, whose new checksum then covers old bytes.
   const std::uint32_t first = block_of_offset(offset);
-  OrObstacle<std::string> blocks = read_blocks(inode, first, blocks_up_to(offset + bytes.size()));
-  if (!blocks) return blocked_by(blocks);
+  for (BlockPlace place{inode, first}; place.number < blocks_up_to(offset + bytes.size());
+       ++place.number) {
+    RecentBlocks::Copy& copy = recent_.slot_of(place);
+    if (copy.is_of(place, checksums_.at(place))) continue;
+    OrObstacle<std::string> former = read_blocks(inode, place.number, place.number + 1);
+    if (!former) return blocked_by(former);
+    copy = {.place = place, .bytes = std::move(*former)};
+  }
   const File* const file = files_.open(inode);
   const std::size_t written = file == nullptr ? 0 : write_while_possible(*file, offset, bytes);
   if (written == 0) return cache_obstacle(inode);
-  bytes.copy(blocks->data() + offset % kBlockBytes, written);
-  for (std::uint32_t number = first; number < blocks_up_to(offset + written); ++number)
-    adopt({inode, number}, nth_block(*blocks, number - first));
+  for (std::size_t done = 0; done < written;) {
+    RecentBlocks::Copy& copy = recent_.slot_of({inode, block_of_offset(offset + done)});
+    const std::size_t at = (offset + done) % kBlockBytes;
+    done += bytes.copy(&copy.bytes[at], std::min(kBlockBytes - at, written - done), done);
+    copy.checksum = block_checksum(copy.bytes);
+    checksums_.set(copy.place, copy.checksum);
+  }
   return written;
 }
 

@@ -10,6 +10,7 @@
 #include "clients/volume/tree/block_checksums.hpp"
 #include "clients/volume/tree/cache_files.hpp"
 #include "clients/volume/tree/obstacle.hpp"
+#include "clients/volume/tree/recent_blocks.hpp"
 
 namespace quorate::volume {
 
@@ -21,10 +22,13 @@ class CachedBlocks {
   const std::filesystem::path& directory() const { return files_.directory(); }
 
   OrObstacle<std::string> read(InodeId inode, std::uint64_t offset, std::size_t size);
-  // Writes at least one byte, and fewer than all only if the disk fills.
+  // Requires at most kMaxWriteBytes. Writes at least one byte, and fewer than all only if the disk
+  // fills.
   OrObstacle<std::size_t> write(InodeId inode, std::uint64_t offset, std::string_view bytes);
   OrObstacle<void> zero(InodeId inode, std::uint64_t offset, std::uint64_t end);
   void remove(InodeId inode);
+  // Has the next read verify the block's file, although a copy may be in memory.
+  void forget_copy(BlockPlace place) { recent_.slot_of(place).checksum = 0; }
 
   // These two do not depend on what the cache has. Errors: disk_full, io_error.
   Result<void> replace(const BlockRow& block);
@@ -44,6 +48,7 @@ class CachedBlocks {
 
   CacheFiles files_;
   BlockChecksums checksums_;
+  RecentBlocks recent_;
 };
 
 }  // namespace quorate::volume

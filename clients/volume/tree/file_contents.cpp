@@ -5,6 +5,8 @@
 
 #include <algorithm>
 
+#include "clients/volume/tree/write_edits.hpp"
+
 namespace quorate::volume {
 
 OrObstacle<void> FileContents::check_type() const {
@@ -30,18 +32,17 @@ OrObstacle<std::string> FileContents::read(std::uint64_t offset, std::size_t siz
 }
 
 OrObstacle<std::size_t> FileContents::write(std::uint64_t offset, std::string_view bytes,
-                                            std::optional<std::uint64_t> wal_commit_end) {
+                                            std::optional<std::uint64_t> wal_commit_end,
+                                            const WriteHints& hints) {
   if (const auto checked = check_change(offset, bytes.size()); !checked) return blocked_by(checked);
   OrObstacle<std::size_t> written = 0;
   if (!bytes.empty()) {
-    written = tree_.blocks().write(inode_.id, offset, bytes.substr(0, kMaxWriteBytes));
+    const std::string_view part = bytes.substr(0, kMaxWriteBytes);
+    WriteEdits edits(tree_, {.inode = inode_.id, .offset = offset}, part, hints);
+    written = tree_.blocks().write(inode_.id, offset, part);
     if (!written) return written;
-    const std::uint64_t end = offset + *written;
-    tree_.set_size(inode_, std::max(inode_.size, end));
-    if (inode_.is_replicated) {
-      for (std::uint32_t number = block_of_offset(offset); number < blocks_up_to(end); ++number)
-        tree_.unsent().note(BlockPlace{inode_.id, number});
-    }
+    tree_.set_size(inode_, std::max(inode_.size, offset + *written));
+    if (inode_.is_replicated) edits.note(*written);
   }
   if (wal_commit_end && *written == bytes.size())
     tree_.inodes().set_wal_commit_end(inode_.id, *wal_commit_end);

@@ -11,7 +11,8 @@ class FileContents {
 
   OrObstacle<std::string> read(std::uint64_t offset, std::size_t size);
   OrObstacle<std::size_t> write(std::uint64_t offset, std::string_view bytes,
-                                std::optional<std::uint64_t> wal_commit_end);
+                                std::optional<std::uint64_t> wal_commit_end,
+                                const WriteHints& hints);
   OrObstacle<void> resize(std::uint64_t size);
   OrObstacle<void> allocate(int mode, std::uint64_t offset, std::uint64_t size);
   OrObstacle<std::uint64_t> seek(std::uint64_t offset, int whence);

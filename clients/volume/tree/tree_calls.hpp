@@ -10,7 +10,9 @@
 #include <string_view>
 #include <vector>
 
+#include "core/volumes/edit_script.hpp"
 #include "core/volumes/volume_rows.hpp"
+#include "engines/sqlite/pages/byte_ranges.hpp"
 
 namespace quorate::volume {
 
@@ -52,6 +54,17 @@ struct StatusChange {
   std::optional<std::int64_t> accessed_ns = {};
   std::optional<std::int64_t> modified_ns = {};
 };
+
+// A guess that a range of a write resembles bytes that the volume has. A wrong one only makes the
+// commit larger.
+struct WriteHint {
+  ByteRange range;
+  // Of the range's first byte.
+  FilePosition source = {};
+};
+
+// In the order of their ranges, which do not overlap, but may reach beyond the write.
+using WriteHints = std::vector<WriteHint>;
 
 struct FileName {
   InodeId directory = 0;

@@ -78,7 +78,8 @@ int TreeGate::repair(const Obstacle& damage, Lock& lock) {
     const BlockPlace place{damage.place.inode, damage.place.number + ahead};
     if (is_damaged(place)) wanted.push_back(place);
   }
-  const std::uint64_t batch = taken_;
+  // An edit of the block may still be unsent.
+  const std::uint64_t batch = has_changes() ? taken_ + 1 : taken_;
   lock.unlock();
   const std::optional<std::vector<Change>> fetched = uplink_->fetch_after(batch, wanted);
   if (!fetched) return EIO;

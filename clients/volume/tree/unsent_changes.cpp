@@ -33,9 +33,22 @@ void UnsentChanges::note(BlockPlace place) {
 
 void UnsentChanges::note(const CutRow& cut) {
   forget_blocks(cut);
-  if (!cuts_.empty() && cuts_.back() == cut) return;
-  cuts_.push_back(cut);
-  bytes_ += change_bytes(cut);
+  if (!cuts_and_edits_.empty() && cuts_and_edits_.back() == Change(cut)) return;
+  bytes_ += change_bytes(cuts_and_edits_.emplace_back(cut));
+}
+
+void UnsentChanges::note(EditRow edit) {
+  auto* const last =
+      cuts_and_edits_.empty() ? nullptr : std::get_if<EditRow>(&cuts_and_edits_.back());
+  if (last != nullptr && last->place == edit.place &&
+      last->script.size() + edit.script.size() <= kMaxScriptBytes) {
+    last->script += edit.script;
+    last->checksum = edit.checksum;
+    bytes_ += edit.script.size();
+    return;
+  }
+  ++edits_;
+  bytes_ += change_bytes(cuts_and_edits_.emplace_back(std::move(edit)));
 }
 
 void UnsentChanges::forget_blocks(const CutRow& range) {
@@ -46,8 +59,8 @@ void UnsentChanges::forget_blocks(const CutRow& range) {
 }
 
 OrObstacle<std::vector<Change>> UnsentChanges::take(TreeReplica& replica) {
-  // A cut has dropped the blocks that were noted before it, so all cuts can go first.
-  std::vector<Change> changes(cuts_.begin(), cuts_.end());
+  // A cut has dropped the whole blocks that were noted before it, and no edit builds on one.
+  std::vector<Change> changes = cuts_and_edits_;
   std::vector<Change> removals;
   for (const auto& [id, row] : inodes_)
     (std::get<InodeRow>(row).mode == 0 ? removals : changes).push_back(row);
@@ -57,6 +70,7 @@ OrObstacle<std::vector<Change>> UnsentChanges::take(TreeReplica& replica) {
       rest.note(place);
       continue;
     }
+    replica.blocks.forget_copy(place);
     const std::uint64_t start = start_of_block(place.number);
     const std::size_t size =
         std::min<std::uint64_t>(kBlockBytes, replica.inodes.at(place.inode).size - start);

@@ -1,5 +1,5 @@
 // What has changed since the last commit began. A row that changes twice is sent once. The bytes
-// of blocks stay in the cache until then.
+// of whole blocks stay in the cache until then. Cuts and edits keep their order, and go first.
 //
 // Threads: one at a time.
 #pragma once
@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "clients/volume/tree/tree_calls.hpp"
 #include "clients/volume/tree/tree_replica.hpp"
 #include "core/volumes/volume_step.hpp"
 
@@ -18,12 +19,16 @@ class UnsentChanges {
  public:
   bool is_empty() const { return bytes_ == 0; }
   // Whether any one operation still fits into the commit. The largest is a write of kMaxWriteBytes.
-  bool has_room() const { return bytes_ < kMaxCommitBytes / 2; }
+  bool has_room() const {
+    return bytes_ < kMaxCommitBytes / 2 && edits_ + kMaxWriteBytes / kBlockBytes < kMaxCommitEdits;
+  }
+  bool has_whole(BlockPlace place) const { return blocks_.contains(place); }
 
   void note(InodeRow row);
   void note(NameRow row);
   void note(BlockPlace place);
   void note(const CutRow& cut);
+  void note(EditRow edit);
 
   // Returns all changes, and forgets them. Obstacle: damage.
   OrObstacle<std::vector<Change>> take(TreeReplica& replica);
@@ -31,7 +36,8 @@ class UnsentChanges {
  private:
   void forget_blocks(const CutRow& range);
 
-  std::vector<CutRow> cuts_;
+  std::vector<Change> cuts_and_edits_;
+  std::size_t edits_ = 0;
   std::map<InodeId, Change> inodes_;
   std::set<BlockPlace> blocks_;
   std::map<std::pair<InodeId, std::string>, InodeId> names_;

@@ -150,9 +150,10 @@ OrErrno<std::string> VolumeTree::read(InodeId inode, std::uint64_t offset, std::
 }
 
 OrErrno<std::size_t> VolumeTree::write(InodeId inode, std::uint64_t offset, std::string_view bytes,
-                                       std::optional<std::uint64_t> wal_commit_end) {
+                                       std::optional<std::uint64_t> wal_commit_end,
+                                       const WriteHints& hints) {
   return parts_->on_inode(inode, [&](TreeInode& found) {
-    return parts_->contents(found).write(offset, bytes, wal_commit_end);
+    return parts_->contents(found).write(offset, bytes, wal_commit_end, hints);
   });
 }
 

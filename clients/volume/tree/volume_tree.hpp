@@ -48,7 +48,8 @@ class VolumeTree {
   // Returns how much it wrote. If that is all, `wal_commit_end` is set in the same commit.
   // Truncating a file below its wal_commit_end sets that to 0.
   OrErrno<std::size_t> write(InodeId inode, std::uint64_t offset, std::string_view bytes,
-                             std::optional<std::uint64_t> wal_commit_end = {});
+                             std::optional<std::uint64_t> wal_commit_end = {},
+                             const WriteHints& hints = {});
   // As fallocate(), with KEEP_SIZE, PUNCH_HOLE and ZERO_RANGE. It reserves no disk space.
   OrErrno<void> allocate(InodeId inode, int mode, std::uint64_t offset, std::uint64_t size);
   // `whence` is SEEK_DATA or SEEK_HOLE.

@@ -194,7 +194,7 @@ groups:
           severity: warning
         annotations:
           summary: The certificate {{ $labels.file }} of {{ $labels.instance }} has less than two weeks left
-          description: Replace the file and its key. The server needs no restart (docs/operating/security.md).
+          description: Replace the file and its key. The server needs no restart (docs/operating/certificates.md).
 
       - alert: QuorateFileDescriptors
         expr: process_open_fds{job=~"quorate.*"} / process_max_fds{job=~"quorate.*"} > 0.8

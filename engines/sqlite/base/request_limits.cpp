@@ -6,6 +6,8 @@
 #include <ctime>
 #include <utility>
 
+#include "core/runtime/time_slices.hpp"
+
 namespace quorate {
 namespace {
 
@@ -17,6 +19,7 @@ constexpr std::size_t kFreeBytes = 1024UL * 1024;
 constexpr std::int64_t kOvertimeUs = 200'000;
 
 thread_local RequestGuard* counting = nullptr;
+thread_local bool is_allocating = false;
 // Where this thread's stack was when it began its first request.
 thread_local std::intptr_t stack_begin = 0;
 // SQLite limits how deep each expression, query and trigger is, but not all of them together. This
@@ -32,6 +35,10 @@ bool is_nested_too_deeply() {
   if (counting == nullptr || stack_begin - here <= kMaxStackBytes) return false;
   return counting->stop(ErrorCode::limit_exceeded,
                         "The statement, or a view or trigger, is nested too deeply.");
+}
+
+bool is_within_allocator() {
+  return is_allocating;
 }
 
 void RequestGuard::begin(RequestLimits limits) {
@@ -78,11 +85,23 @@ bool RequestGuard::is_over_throttled() {
   return std::exchange(looked_at_, tick) != tick && is_over();
 }
 
+bool RequestGuard::is_over_after_pause() {
+  if (std::exchange(paused_at_, looked_at_) != looked_at_ && has_request_ && !refusal_) {
+    // Otherwise, only the allocator might ever call RequestLimits::stop.
+    if (limits_.stop && is_over()) return true;
+    share_processor();
+  }
+  return is_over_throttled();
+}
+
 bool RequestGuard::take(std::size_t bytes) {
   if (is_nested_too_deeply()) return false;
   used_ += static_cast<std::ptrdiff_t>(bytes);
   const auto own = static_cast<std::size_t>(std::max<std::ptrdiff_t>(used_, 0));
-  if (!is_over_throttled() && hold(share_, own - std::min(own, kFreeBytes), own)) return true;
+  is_allocating = true;
+  const bool must_stop = is_over_throttled();
+  is_allocating = false;
+  if (!must_stop && hold(share_, own - std::min(own, kFreeBytes), own)) return true;
   if (bytes <= limits_.last_bytes && has_overtime_left()) {
     limits_.last_bytes -= bytes;
     return true;

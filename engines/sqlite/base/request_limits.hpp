@@ -64,6 +64,9 @@ class RequestGuard {
   // Same as is_over(), but notices a new reason only every few milliseconds, which makes it cheap
   // enough to be called every microsecond.
   bool is_over_throttled();
+  // The same, but a long query may first pause for others (core/runtime/time_slices.hpp). Not for
+  // the allocator, which SQLite calls under locks that all connections share.
+  bool is_over_after_pause();
   // Ends the request with this error, unless it has another one already. Returns true.
   bool stop(ErrorCode code, const char* message);
   // Why the guard has stopped the request; nullopt if it has not.
@@ -106,6 +109,8 @@ class RequestGuard {
   MemoryShare share_;
   // Time of the last check by is_over_throttled(), from a coarse clock.
   std::int64_t looked_at_ = 0;
+  // Its value at the last chance to pause.
+  std::int64_t paused_at_ = 0;
   // In the thread's CPU time; 0 while the request is not over.
   std::int64_t overtime_ends_us_ = 0;
 };
@@ -135,7 +140,7 @@ class GuardedWork {
     steps_ += steps;
     if (steps_ < kStepsBetweenChecks) return !is_over_;
     steps_ = 0;
-    is_over_ = is_over_ || guard_.is_over();
+    is_over_ = is_over_ || guard_.is_over_after_pause() || guard_.is_over();
     return !is_over_;
   }
   bool is_over() const { return is_over_; }
@@ -150,6 +155,9 @@ class GuardedWork {
 
 // Returns true, and ends the request that this thread runs, if it has used too much of the stack.
 bool is_nested_too_deeply();
+// For RequestLimits::stop. Whether SQLite's allocator has called it. SQLite may then hold global
+// locks, so no other connection may be used.
+bool is_within_allocator();
 
 // Makes SQLite's allocator ask the guards. Must be called before SQLite is first used. Returns
 // SQLite's result code.

@@ -118,7 +118,7 @@ Connection::Connection(const std::filesystem::path& file, Access access, const s
   install_client_schema(handle());
   install_nearest_vectors(handle(), guard_, rights_);
   const auto is_over = [](void* context) {
-    return static_cast<RequestGuard*>(context)->is_over_throttled() ? 1 : 0;
+    return static_cast<RequestGuard*>(context)->is_over_after_pause() ? 1 : 0;
   };
   sqlite3_progress_handler(handle(), kInstructionsBetweenChecks, is_over, &guard_);
   install_bounded_functions(handle(), guard_);

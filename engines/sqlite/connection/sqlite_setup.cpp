@@ -9,6 +9,7 @@
 #include <stdexcept>
 
 #include "engines/sqlite/base/mapping_guard.hpp"
+#include "engines/sqlite/base/page_cache.hpp"
 #include "engines/sqlite/base/request_limits.hpp"
 #include "engines/sqlite/functions/regexp.hpp"
 #include "engines/sqlite/functions/repeatable.hpp"
@@ -44,7 +45,7 @@ void prepare_once() {
   // for every allocation.
   sqlite3_config(SQLITE_CONFIG_STMTJRNL_SPILL, kSavepointSpillBytes);
   sqlite3_config(SQLITE_CONFIG_MEMSTATUS, 0);
-  if (install_counted_memory() != SQLITE_OK)
+  if (install_counted_memory() != SQLITE_OK || install_budgeted_page_cache() != SQLITE_OK)
     throw std::logic_error("SQLite was used before prepare_sqlite(), so requests have no limits.");
   guard_mappings();
   install_repeatable_clock();

@@ -141,7 +141,8 @@ Result<void> accept_database(const std::filesystem::path& file, bool is_plain) {
   is_plain ? drop_own_tables(database) : create_own_table(database);
   // Writing page 1 records that this version of SQLite has checked the indexes.
   if (is_plain) rewrite_first_page(database);
-  return WriteAheadLog(database, footprint_of(is_plain).wal).empty();
+  // Each node would have to copy a base that is longer than its pages.
+  return WriteAheadLog(database, {.growth_bytes = 0}).empty();
 }
 
 }  // namespace quorate

@@ -29,11 +29,27 @@ std::string read_header(const fs::path& file) {
   return page;
 }
 
+// Even a read needs the WAL index, which is a file of 32 KiB. If the disk is full, this returns a
+// connection that has the index in memory. Those that this process opens meanwhile share it, and
+// other processes are locked out until the last one closes (https://sqlite.org/vfs.html).
+std::optional<SQLite::Database> index_in_memory_if_full(const fs::path& file) {
+  constexpr std::uintmax_t kFullBytes = 2UL * 1024 * 1024;
+  std::error_code unknown;
+  if (fs::space(file, unknown).available >= kFullBytes || system_disk().size_of(file) == 0)
+    return std::nullopt;
+  SQLite::Database database = open_own_database(file, true, "unix-excl");
+  // The connections that follow report any failure.
+  database.tryExec("PRAGMA busy_timeout = 0; PRAGMA schema_version");
+  return database;
+}
+
 }  // namespace
 
 std::unique_ptr<SqliteCopy> open_plain_database(const fs::path& file) {
   const std::optional<std::uint64_t> size = system_disk().size_of(file);
   if (size == 0) return nullptr;
+  const auto index = index_in_memory_if_full(file);
+  const auto state_index = index_in_memory_if_full(state_file_of(file));
   const std::string header = read_header(file);
   if (auto stamp = load_header_stamp(header))
     return std::make_unique<PageCopy>(file, std::move(*stamp), 0);

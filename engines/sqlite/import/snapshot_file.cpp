@@ -31,6 +31,8 @@ struct Head {
   PageNumber own_page = 0;
   std::uint64_t pages_digest = 0;
   std::uint32_t sqlite_version = 0;
+  // See Checkpoint::is_repair. Stored only if true; release 0.4 ignores it.
+  bool is_repair = false;
 };
 
 std::unique_ptr<DiskFile> open_file(const fs::path& path, Disk::Access access) {
@@ -69,6 +71,7 @@ class Output {
     out.put(head.own_page);
     out.put(head.pages_digest);
     out.put(head.sqlite_version);
+    if (head.is_repair) out.put(true);
     append_record(out.take());
     outcomes([this](const StoredOutcome& outcome) {
       Encoder record;
@@ -153,7 +156,8 @@ class Input {
     Head head{.meta = meta_of(get_progress(in)),
               .own_page = in.get<PageNumber>(),
               .pages_digest = in.get<std::uint64_t>(),
-              .sqlite_version = in.get<std::uint32_t>()};
+              .sqlite_version = in.get<std::uint32_t>(),
+              .is_repair = !in.at_end() && in.get_bool()};
     if (in.failed() || !membership) throw_damage("the state in the snapshot cannot be read");
     head.meta.cluster_id = cluster_id;
     head.meta.membership = std::move(*membership);
@@ -277,7 +281,8 @@ void put_snapshot(PinnedCopy& copy, Output output) {
   Head head{.meta = meta_of(copy.row()),
             .own_page = copy.layout().own_page,
             .pages_digest = copy.row().pages_digest,
-            .sqlite_version = copy.row().sqlite_version};
+            .sqlite_version = copy.row().sqlite_version,
+            .is_repair = copy.state().repaired_digest() == copy.row().pages_digest};
   copy.state().load(head.meta);
   output.append_state(
       head,
@@ -295,6 +300,10 @@ bool has_state(const fs::path& file) {
   std::string trailer;
   throw_if_failed(open_file(file, Disk::Access::read)->read(size - kTrailerBytes, 8, trailer));
   return Decoder(trailer).get<std::uint64_t>() == kSnapshotMark;
+}
+
+std::uint64_t size_of_pages(const fs::path& file) {
+  return Input(file).layout(0).file_bytes();
 }
 
 void write_pages(PinnedCopy& copy, const fs::path& target) {
@@ -363,8 +372,10 @@ void unpack_snapshot(const fs::path& file) {
                        [&history](std::string_view record) { history.load(record); });
     });
     Checksums checksums = input.checksums(layout);
+    Checkpoint checkpoint = checkpoint_of(*row, layout, checksums);
+    checkpoint.is_repair = head.is_repair;
     throw_if_failed(
-        state.reset(checkpoint_of(*row, layout, checksums), checksums,
+        state.reset(checkpoint, checksums,
                     {.membership = head.meta.membership, .accounts = head.meta.accounts}));
   }
   cut_off(file, layout.file_bytes());

@@ -19,6 +19,8 @@ using HistorySource = std::function<void(const HistorySink&)>;
 // Whether the file ends with a state. Never opens a node's database: closing it would release
 // the process's locks.
 bool has_state(const std::filesystem::path& file);
+// In bytes, by the header of this base or snapshot.
+std::uint64_t size_of_pages(const std::filesystem::path& file);
 
 // Write the copy to a new file, which is not durable yet.
 void write_pages(PinnedCopy& copy, const std::filesystem::path& target);

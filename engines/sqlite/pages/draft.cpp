@@ -3,10 +3,24 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/storage/space_reserve.hpp"
+#include "engines/sqlite/base/sqlite_error.hpp"
+
 namespace quorate {
 namespace {
 
 constexpr std::size_t kMemoryBytes = 32UL * 1024 * 1024;
+constexpr std::size_t kSpillCheckBytes = 256UL * 1024;
+
+// The open transactions of many databases must not take the space that commits rely on.
+void check_room_to_spill(const std::filesystem::path& database) {
+  std::error_code unknown;
+  if (std::filesystem::space(database, unknown).available >=
+      SpaceReserve::kBytes + SpaceLedger::process_bytes())
+    return;
+  throw ThrownError({.code = ErrorCode::disk_full,
+                     .message = "The disk has no room for the transaction's changes."});
+}
 
 }  // namespace
 
@@ -18,11 +32,12 @@ Draft::Draft(PageCopy& copy, VacuumProgress& vacuum)
       digest_(copy.row().pages_digest),
       sqlite_version_(copy.row().sqlite_version),
       copy_digest_(digest_),
+      repaired_digest_(copy.has_left_log() ? std::optional(digest_) : std::nullopt),
       pages_(layout_.pages),
       pages_with_shelf_(pages_) {}
 
 bool Draft::is_in_file(Slot slot) const {
-  return std::uint64_t{slot} * layout_.page_bytes >= kMemoryBytes;
+  return store_.is_in_file(std::uint64_t{slot} * layout_.page_bytes);
 }
 
 void Draft::load(PageNumber page, Slot slot, std::uint64_t checksum, std::string& bytes) {
@@ -69,8 +84,11 @@ void Draft::put(Layer& layer, PageNumber page, std::string_view bytes) {
     open.slot = free_slots_.back();
     free_slots_.pop_back();
   }
-  if (is_in_file(open.slot)) open.checksum = checksum_of(page, bytes);
-  store_.write(std::uint64_t{open.slot} * layout_.page_bytes, bytes);
+  const std::uint64_t at = std::uint64_t{open.slot} * layout_.page_bytes;
+  store_.write(at, bytes);
+  if (!is_in_file(open.slot)) return;
+  open.checksum = checksum_of(page, bytes);
+  if (is_first && at % kSpillCheckBytes == 0) check_room_to_spill(copy_.committed()->file);
 }
 
 void Draft::write(PageNumber page, std::string_view bytes) {
@@ -129,6 +147,7 @@ void Draft::begin_sealing(PageNumber own_page, std::uint32_t sqlite_version, Bat
   for (PageNumber page = layout_.pages + 1; page <= pages_with_shelf_; ++page) {
     if (!shelf_.contains(page)) put(shelf_, page, std::string(layout_.page_bytes, '\0'));
   }
+  summary.follows_repair = repaired_digest_ == digest_;
   sealing_ = {.head = {.digest_before = digest_,
                        .pages = pages_with_shelf_,
                        .own_page = own_page,
@@ -174,18 +193,25 @@ ChangesPart Draft::take(std::size_t max_bytes, std::string_view history, bool ha
     const std::size_t size = history.size() + changes_.size();
     return !has_more_history && (size < max_bytes || size == 0);
   };
+  const std::size_t pages_before = sealing_->batch.pages.size();
+  // New pages go into the part nearly whole. A sixteenth more leaves room for the rest.
+  const std::size_t new_pages = pages_with_shelf_ - std::min(pages_with_shelf_, layout_.pages);
+  const std::size_t new_bytes =
+      std::min(max_bytes, std::min(new_pages, shelf_.size()) * layout_.page_bytes);
+  changes_.reserve(new_bytes + new_bytes / 16);
   while (!shelf_.empty() && has_room()) seal_next_page();
   sealing_->has_changes |= !history.empty();
   ChangesPart part{.is_last = shelf_.empty() && !has_more_history};
+  part.written_bytes =
+      (sealing_->batch.pages.size() - pages_before) * layout_.page_bytes + history.size();
   if (part.is_last) finish_sealing();
   if (sealing_->has_changes) part.bytes = changes_.take(sealing_->head, sealing_->summary, history);
   if (part.is_last) sealing_.reset();
   return part;
 }
 
-bool Draft::follow_copy() {
-  if (std::exchange(copy_digest_, copy_.row().pages_digest) == copy_.row().pages_digest)
-    return true;
+bool Draft::follow_copy(std::uint64_t digest) {
+  if (std::exchange(copy_digest_, digest) == digest) return true;
   if (batches_.empty() || batches_.front().digest_after != copy_digest_) return false;
   for (const PageNumber page : batches_.front().pages) {
     const auto found = sealed_.find(page);

@@ -61,9 +61,9 @@ class Draft {
   // that. After a failure, the draft can only be destroyed.
   ChangesPart take(std::size_t max_bytes, std::string_view history, bool has_more_history);
 
-  // Must be called after each commit of the copy. Returns false if the draft does not build on the
-  // copy any more, and must be destroyed.
-  bool follow_copy();
+  // Must be called with the digest after each batch that the copy commits. Returns false if the
+  // draft does not build on the copy any more, and must be destroyed.
+  bool follow_copy(std::uint64_t digest);
 
  private:
   // Where a page is in store_, counted in pages.
@@ -113,6 +113,8 @@ class Draft {
   std::uint32_t sqlite_version_;
   // Of the copy, as last seen.
   std::uint64_t copy_digest_;
+  // A batch that builds on pages with this digest gets BatchSummary::follows_repair.
+  std::optional<std::uint64_t> repaired_digest_;
   PageNumber pages_;
   Layer open_;
   // The size of the file without the open batch.

@@ -6,6 +6,7 @@
 
 #include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/pages/own_row.hpp"
+#include "engines/sqlite/pages/wal_index.hpp"
 
 namespace quorate {
 
@@ -20,6 +21,15 @@ bool FileWatch::check_file_is_current(std::uint64_t log_base) {
     return true;
   }
   return !is_changed_;
+}
+
+void FileWatch::check_has_all_pages(const PageLayout& layout) {
+  const auto bytes = system_disk().size_of(database_.getFilename());
+  if (!bytes || *bytes >= layout.file_bytes()) return;
+  const auto in_file = static_cast<PageNumber>(*bytes / layout.page_bytes);
+  const std::set<PageNumber> in_log = WalIndex(database_.getHandle()).pages_after(in_file);
+  for (PageNumber page = in_file + 1; page <= layout.pages; ++page)
+    is_changed_ |= page != layout.lock_page() && !in_log.contains(page);
 }
 
 Result<void> FileWatch::check_unchanged() {

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 
+#include "engines/sqlite/pages/page_layout.hpp"
 #include "engines/sqlite/pages/write_ahead_log.hpp"
 
 namespace quorate {
@@ -20,6 +21,9 @@ class FileWatch {
   // after the other while they were in use. `log_base` is the last entry that the file must have by
   // itself. Call this before anything writes. Returns false if the file is distrusted.
   bool check_file_is_current(std::uint64_t log_base);
+  // Distrusts the file if a page is neither in it nor in its write-ahead log, as when it was copied
+  // before pages were appended to it.
+  void check_has_all_pages(const PageLayout& layout);
 
   // Error: quarantined, if another program has committed to the database.
   Result<void> check_unchanged();

@@ -178,7 +178,7 @@ void throw_later_format(const SQLite::Database& database, std::int64_t format) {
                      .message = "A later release of Quorate has written " + database.getFilename() +
                                 ": it has format " + std::to_string(format) +
                                 ", and this release knows formats up to " +
-                                std::to_string(kVolumesFormat) + ". Run the later release."});
+                                std::to_string(kStateFormat) + ". Run the later release."});
 }
 
 OwnRow load_own_row(SQLite::Database& database) {

@@ -22,14 +22,14 @@ inline constexpr int kFileFormat = 3;
 // The same layout, in a cluster with further databases. A release that knows only `main` must not
 // open these files: it would take the log for damaged.
 inline constexpr int kDatabasesFormat = 4;
-// The same again, for `main` in a cluster with volumes.
-inline constexpr int kVolumesFormat = 5;
+// The same again, for `main` in a cluster whose catalog holds its state.
+inline constexpr int kStateFormat = 5;
 
 inline bool is_format_of_pages(std::optional<std::int64_t> format) {
-  return format >= kFileFormat && format <= kVolumesFormat;
+  return format >= kFileFormat && format <= kStateFormat;
 }
 inline int format_for(const Membership& membership) {
-  if (membership.has_volumes) return kVolumesFormat;
+  if (membership.has_state) return kStateFormat;
   return membership.has_databases ? kDatabasesFormat : kFileFormat;
 }
 

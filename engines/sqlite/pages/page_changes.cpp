@@ -11,8 +11,12 @@ namespace quorate {
 namespace {
 
 // The first byte. Row changes begin with a small number.
-constexpr char kPlain = 'P';
+constexpr char kUncompressed = 'P';
 constexpr char kCompressed = 'Z';
+// A summary stores these as tables without rows, which earlier releases pass over. No table's name
+// can have a NUL.
+constexpr std::string_view kRepairMark{"\0", 1};
+constexpr std::string_view kWriterMark{"\0W", 2};
 // Flags in the head.
 constexpr std::uint8_t kIsLastPart = 1;
 constexpr std::uint8_t kHasHistory = 2;
@@ -52,13 +56,26 @@ void append_runs(std::string& out, const char* before, std::string_view after) {
   }
 }
 
+// Tries a sixteenth of the bytes, from all over the part.
+bool seems_compressible(std::string_view part) {
+  constexpr std::size_t kSliceBytes = 4'096;
+  std::string sample;
+  for (std::size_t at = 0; at < part.size(); at += 16 * kSliceBytes)
+    sample += part.substr(at, kSliceBytes);
+  return compress_chunk(sample).has_value();
+}
+
 std::string encode(const BatchSummary& summary) {
   Encoder out;
   out.put(std::string_view(summary.definitions));
-  for (const auto& [table, rows] : summary.tables) {
-    out.put(std::string_view(table));
+  const auto put_table = [&out](std::string_view name, const BatchSummary::Rows& rows) {
+    out.put(name);
     for (const std::uint64_t count : {rows.inserted, rows.changed, rows.deleted}) out.put(count);
-  }
+  };
+  if (summary.follows_repair) put_table(kRepairMark, {});
+  for (const std::string& writer : summary.writers)
+    put_table(std::string(kWriterMark) + writer, {});
+  for (const auto& [table, rows] : summary.tables) put_table(table, rows);
   return out.take();
 }
 
@@ -74,10 +91,7 @@ bool PageChangesWriter::add(PageNumber page, std::string_view before, std::strin
   // A page that was freed is overwritten with zeros.
   const bool is_new = before.empty() || std::memcmp(after.data(), kZeros.data(), after.size()) == 0;
   checksum = checksum_of(page, after);
-  append(pages_, page);
-  append(pages_, checksum);
-  append(pages_, static_cast<std::uint8_t>(is_new));
-  append(pages_, std::uint32_t{0});
+  add_runs(page, checksum, is_new, {});
   const std::size_t start = pages_.size();
   append_runs(pages_, is_new ? kZeros.data() : before.data(), after);
   const auto size = static_cast<std::uint32_t>(pages_.size() - start);
@@ -85,10 +99,19 @@ bool PageChangesWriter::add(PageNumber page, std::string_view before, std::strin
   return true;
 }
 
+void PageChangesWriter::add_runs(PageNumber page, std::uint64_t checksum, bool is_new,
+                                 std::string_view runs) {
+  append(pages_, page);
+  append(pages_, checksum);
+  append(pages_, static_cast<std::uint8_t>(is_new));
+  append(pages_, static_cast<std::uint32_t>(runs.size()));
+  pages_ += runs;
+}
+
 std::string PageChangesWriter::take(const ChangesHead& head, const BatchSummary& summary,
                                     std::string_view history) {
   Encoder out;
-  out.put(kPlain);
+  out.put(kUncompressed);
   out.put(head.digest_before);
   out.put(head.digest_after);
   out.put(head.pages);
@@ -99,10 +122,15 @@ std::string PageChangesWriter::take(const ChangesHead& head, const BatchSummary&
   out.put(std::string_view(head.is_last ? encode(summary) : std::string()));
   if (!history.empty()) out.put(history);
   std::string part = out.take();
-  part += pages_;
-  pages_.clear();
-  if (part.size() < kCompressBytes) return part;
-  pages_.shrink_to_fit();
+  // A large batch may come in small parts.
+  if (part.size() + pages_.size() < (head.is_last ? kCompressBytes : kCompressBytes / 4)) {
+    part += pages_;
+    pages_.clear();
+    if (pages_.capacity() > 2 * kCompressBytes) pages_.shrink_to_fit();
+    return part;
+  }
+  part = std::exchange(pages_.insert(0, part), {});
+  if (!seems_compressible(part)) return part;
   const auto compressed = compress_chunk(std::string_view(part).substr(1));
   return compressed ? kCompressed + *compressed : std::move(part);
 }
@@ -114,7 +142,7 @@ PageChangesReader::PageChangesReader(std::string_view part) : rest_(part) {
     if (!bytes) throw_malformed();
     decompressed_ = std::move(*bytes);
     rest_ = Decoder(decompressed_);
-  } else if (kind != kPlain) {
+  } else if (kind != kUncompressed) {
     throw_damage("a log entry has changes of another format than this copy");
   }
   head_ = {.digest_before = rest_.get<std::uint64_t>(),
@@ -135,9 +163,17 @@ BatchSummary PageChangesReader::summary() const {
   Decoder in(summary_);
   BatchSummary summary{.definitions = in.get_string()};
   while (!in.at_end() && !in.failed()) {
-    BatchSummary::Rows& rows = summary.tables[in.get_string()];
+    const std::string name = in.get_string();
+    BatchSummary::Rows rows;
     for (std::uint64_t* count : {&rows.inserted, &rows.changed, &rows.deleted})
       *count = in.get<std::uint64_t>();
+    if (name == kRepairMark) {
+      summary.follows_repair = true;
+    } else if (name.starts_with(kWriterMark)) {
+      summary.writers.insert(name.substr(kWriterMark.size()));
+    } else {
+      summary.tables[name] = rows;
+    }
   }
   return summary;
 }
@@ -167,7 +203,11 @@ void PageChangesReader::patch(std::string& bytes) const {
 }
 
 bool are_page_changes(std::string_view part) {
-  return part.starts_with(kPlain) || part.starts_with(kCompressed);
+  return part.starts_with(kUncompressed) || part.starts_with(kCompressed);
+}
+
+bool are_uncompressed_changes(std::string_view part) {
+  return part.starts_with(kUncompressed);
 }
 
 Result<BatchSummary> summary_in(std::string_view part) {

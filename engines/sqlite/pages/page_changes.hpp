@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -23,6 +24,10 @@ struct BatchSummary {
   std::map<std::string, Rows, std::less<>> tables;
   // The statements that have changed the schema, separated by "; ".
   std::string definitions;
+  // The users, and the mount.
+  std::set<std::string> writers = {};
+  // The batch builds on pages that have changed outside the log.
+  bool follows_repair = false;
 };
 
 // Each part of a batch begins with this.
@@ -44,8 +49,11 @@ class PageChangesWriter {
   // has not changed. Otherwise sets `checksum` to that of `after`.
   bool add(PageNumber page, std::string_view before, std::string_view after,
            std::uint64_t& checksum);
+  // Adds a page as a PageChangesReader describes it.
+  void add_runs(PageNumber page, std::uint64_t checksum, bool is_new, std::string_view runs);
+  void reserve(std::size_t bytes) { pages_.reserve(bytes); }
   std::size_t size() const { return pages_.size(); }
-  // Returns the part, compressed if it is large, and begins the next one.
+  // Returns the part, compressed if it is large and a sample shrinks, and begins the next one.
   std::string take(const ChangesHead& head, const BatchSummary& summary,
                    std::string_view history = {});
 
@@ -71,6 +79,7 @@ class PageChangesReader {
   std::uint64_t checksum() const { return checksum_; }
   // The change starts from zeros instead of the page as it is.
   bool is_new() const { return is_new_; }
+  std::string_view runs() const { return runs_; }
   void patch(std::string& bytes) const;
 
  private:
@@ -87,6 +96,7 @@ class PageChangesReader {
 
 // Returns false for the rows of release 0.2 (core/data/changes.hpp), and for no changes at all.
 bool are_page_changes(std::string_view part);
+bool are_uncompressed_changes(std::string_view part);
 
 // Returns the summary that the last part of a batch has. Error: corrupt.
 Result<BatchSummary> summary_in(std::string_view part);

@@ -5,6 +5,7 @@
 
 #include "engines/sqlite/pages/header_stamp.hpp"
 #include "engines/sqlite/pages/page_stamp.hpp"
+#include "engines/sqlite/pages/wal_index.hpp"
 
 namespace quorate {
 namespace {
@@ -12,10 +13,6 @@ namespace {
 constexpr std::size_t kSmallestPageBytes = 512;
 constexpr std::size_t kReservedBytesField = 20;
 constexpr int kFirstReadLock = 3;
-// Each region of the WAL index begins with so many words: first its header, then the page of each
-// frame.
-constexpr std::uint64_t kRegionWords = 4096;
-constexpr std::uint64_t kIndexHeadWords = 34;
 // The field iChange.
 constexpr std::uint64_t kCommitsWord = 2;
 
@@ -44,13 +41,13 @@ void PageChecker::end_writing() {
 }
 
 std::uint32_t PageChecker::index_word(std::uint64_t position) const {
-  const std::uint64_t region = position / kRegionWords;
+  const std::uint64_t region = position / WalIndex::kRegionWords;
   if (region >= regions_.size() || regions_[region] == nullptr) return 0;
-  return regions_[region][position % kRegionWords];
+  return regions_[region][position % WalIndex::kRegionWords];
 }
 
 PageNumber PageChecker::page_of_frame(std::uint64_t at) const {
-  return index_word(kIndexHeadWords + layout_.frame_at(at));
+  return index_word(WalIndex::kHeaderWords + layout_.frame_at(at));
 }
 
 bool PageChecker::is_right(PageNumber page, std::span<char> bytes) {

@@ -5,7 +5,10 @@
 #include <algorithm>
 
 #include "core/storage/file.hpp"
+#include "core/util/error_reason.hpp"
+#include "core/util/unix_time.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
+#include "engines/sqlite/pages/batch_group.hpp"
 #include "engines/sqlite/pages/header_stamp.hpp"
 
 namespace quorate {
@@ -21,15 +24,6 @@ PageLayout read_layout(PageFile& file, PageNumber own_page) {
   file.read(layout.pages, page);
   file.commit();
   return layout;
-}
-
-CopyProgress progress_after(const CopyProgress& before, Position position,
-                            const MetaChange& change) {
-  ClusterMeta next = meta_of(before);
-  next.applied = position;
-  if (change.clock_us != 0) pass_time(next, change.clock_us);
-  next.mode = change.mode.value_or(next.mode);
-  return progress_of(next);
 }
 
 }  // namespace
@@ -48,6 +42,8 @@ PageCopy::PageCopy(const std::filesystem::path& file, OwnRow row, PageNumber own
   limit_cache(file_.database(), footprint().copy_cache_kib);
   log_.take_restart();
   watch_.check_file_is_current(log_base_);
+  // Only a file that was another program's can have free pages which were never written.
+  if (layout().is_plain() || log_base_ != 0) watch_.check_has_all_pages(layout());
   try {
     open_state();
   } catch (const SQLite::Exception& failure) {
@@ -123,6 +119,8 @@ Result<void> PageCopy::write_meta(const ClusterMeta& meta) {
   next.cluster_id = meta.cluster_id;
   next.node_id = meta.node_id;
   next.role = meta.role;
+  // With a lost state, nothing tells whose indexes these are, so they are never computed anew.
+  if (!check_row_is_known()) next.sqlite_version = kApplicationsSqlite;
   next.progress = progress_of(meta);
   next.has_accounts |= !meta.accounts.empty();
   next.format = std::max(next.format, format_for(meta.membership));
@@ -146,7 +144,7 @@ Result<void> PageCopy::trust_content() {
   const bool is_same = found.digest() == row().pages_digest;
   if (is_same && distrust_.empty() && watch_.check_unchanged()) return {};
   if (row().has_accounts && read_meta().accounts.empty()) {
-    return fail(ErrorCode::corrupt,
+    return fail(ErrorCode::corrupt, ErrorReason::accounts_lost,
                 "The users and tokens were in " + state_file_of(committed_->file).string() +
                     ", which is lost. Bring it back, or start a new cluster and restore the "
                     "database file into it.");
@@ -155,8 +153,13 @@ Result<void> PageCopy::trust_content() {
   next.pages_digest = found.digest();
   if (!is_same) next.progress.digest = chain(next.progress.digest, {.low = found.digest()});
   committed_->checksums = std::move(found);
-  if (!is_same) tell_of_restore(next.progress);
-  return level(std::move(next), {});
+  if (is_same) return level(std::move(next), {});
+  tell_of_restore(next.progress);
+  return level(std::move(next), {}, true);
+}
+
+bool PageCopy::has_left_log() {
+  return state_ && state_->database().repaired_digest() == row().pages_digest;
 }
 
 // Subscribers may be at the last entry already, so they are told with the next one.
@@ -175,7 +178,7 @@ bool PageCopy::has_untold_restore() {
 
 // Declares the state and the checksums to be as of this row, and writes it. The state comes first,
 // because a file without one is distrusted.
-Result<void> PageCopy::level(OwnRow row, const MetaChange& change) {
+Result<void> PageCopy::level(OwnRow row, const MetaChange& change, bool is_repair) {
   release();
   const std::lock_guard lock(committed_->mutex);
   row.log_base = log_base_ = 0;
@@ -189,7 +192,8 @@ Result<void> PageCopy::level(OwnRow row, const MetaChange& change) {
     committed_->checksums.note_none_stored();
   }
   if (auto raised = state_->raise_format(row.format); !raised) return raised;
-  const Checkpoint checkpoint = checkpoint_of(row, layout(), checksums());
+  Checkpoint checkpoint = checkpoint_of(row, layout(), checksums());
+  checkpoint.is_repair = is_repair;
   if (auto reset = state_->reset(checkpoint, committed_->checksums, change); !reset) return reset;
   file_.begin_writing();
   file_.write(layout().row_page(), page);
@@ -262,9 +266,20 @@ Result<void> PageCopy::commit_at(Position position, const MetaChange& change) {
   if (change.membership) {
     if (auto raised = state_->raise_format(format_for(*change.membership)); !raised) return raised;
   }
-  needs_flush_ = true;
   CopyProgress next = progress_after(progress_, position, change);
   if (pages_.has_batch()) next.digest = chain(next.digest, pages_.finish_digest());
+  return commit_held(next, change, {});
+}
+
+Result<void> PageCopy::commit_group(const BatchGroup& group) {
+  if (auto held = apply(group.changes); !held) return held;
+  return commit_held(group.after, group.change, group.digests);
+}
+
+Result<void> PageCopy::commit_held(const CopyProgress& next, const MetaChange& change,
+                                   std::span<const std::uint64_t> passed_digests) {
+  needs_flush_ = true;
+  const Position position = next.applied;
   const bool was_ahead = file_is_ahead();
   const std::uint64_t bytes_before = layout().file_bytes();
   {
@@ -274,7 +289,7 @@ Result<void> PageCopy::commit_at(Position position, const MetaChange& change) {
     }
     if (was_ahead && layout().is_plain()) catch_up_row(next);
     committed_->is_level = false;
-    if (!was_ahead || !has_checksums_of_file()) pages_.commit_checksums();
+    if (!was_ahead || !has_checksums_of_file()) pages_.commit_checksums(passed_digests);
     const std::unique_ptr<HeldHistory> history = pages_.take_history();
     release();
     const bool is_at_file = position.index >= row().progress.applied.index;
@@ -355,6 +370,11 @@ void PageCopy::release() noexcept {
 std::optional<std::string> PageCopy::find_outcome(const std::string& key) {
   if (!state_) return std::nullopt;
   return state_->database().find_outcome(key, progress_.elapsed_us);
+}
+
+std::uint64_t PageCopy::bytes_of_outcomes_above(std::size_t bytes) {
+  const CopyProgress next = progress_after(progress_, {}, {.clock_us = unix_ms() * 1'000});
+  return state_->database().bytes_of_outcomes_above(bytes, next.elapsed_us);
 }
 
 Checkpoint PageCopy::checkpoint_at(const CopyProgress& progress) const {

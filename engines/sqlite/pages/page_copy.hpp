@@ -1,10 +1,10 @@
 // A node's database: an ordinary SQLite file in WAL mode that changes only by the pages in the log,
 // with the checksums of its pages and the state beside it.
 //
-// Durability. The file and the state take each entry, in that order, and neither waits for the
-// disk. flush() makes the file durable and then stores the checksums: that is a checkpoint. After a
-// crash, the entries since the checkpoint are applied again, and each of the three skips what it
-// has. If they cannot belong together, the copy is distrusted until it is replaced.
+// Durability. The file and the state take each entry or group, in that order, and neither waits for
+// the disk. flush() makes the file durable and then stores the checksums: that is a checkpoint.
+// After a crash, the entries since the checkpoint are applied again, and each of the three skips
+// what it has. If they cannot belong together, the copy is distrusted until it is replaced.
 //
 // The file of a plain database has only part of the row (header_stamp.hpp). The rest is stored with
 // each checkpoint, so it is that of the checkpoint until the missing entries have been applied.
@@ -26,6 +26,8 @@
 #include "engines/sqlite/pages/replica.hpp"
 
 namespace quorate {
+
+struct BatchGroup;
 
 class PageCopy final : public SqliteCopy {
  public:
@@ -52,7 +54,11 @@ class PageCopy final : public SqliteCopy {
   // These work as in EngineReplica, but trust_content() does not check that the file is sound.
   EntryRange missing_entries() const;
   Result<void> trust_content();
+  // Whether the pages are as trust_content() has found them, and not as the log has left them.
+  bool has_left_log();
   bool is_held_up_by_readers() const { return log_.is_overlong(); }
+  // Like apply() and commit_at() for each of its batches. Precondition: the history is empty.
+  Result<void> commit_group(const BatchGroup& group);
   // Commits what is held, durably, without a log entry.
   Result<void> commit_in_place();
 
@@ -66,6 +72,9 @@ class PageCopy final : public SqliteCopy {
   HistoryKeeper& history() { return state_->history(); }
   // Whether the history must have an entry soon, even one without changes. Precondition: as above.
   bool needs_tick() { return history().is_overdue() || has_untold_restore(); }
+  // The total size of the outcomes that are larger than this, and would outlast an entry made now.
+  // Precondition: as above.
+  std::uint64_t bytes_of_outcomes_above(std::size_t bytes);
   // Errors: quarantined, if nothing may be built on this copy; internal, while entries are missing.
   Result<void> check_level();
   // Reads a page as all nodes have it, whatever is held. Fails with SQLITE_CORRUPT if it does not
@@ -79,12 +88,14 @@ class PageCopy final : public SqliteCopy {
   bool has_checksums_of_file() const { return checksums().digest() == row().pages_digest; }
   Result<void> check_trusted();
   Result<void> begin_writing();
+  Result<void> commit_held(const CopyProgress& next, const MetaChange& change,
+                           std::span<const std::uint64_t> passed_digests);
   Result<void> commit_file(const CopyProgress& next, const MetaChange& change);
   void catch_up_row(const CopyProgress& next);
   Result<void> check_row_is_known();
   void tell_of_restore(const CopyProgress& last);
   bool has_untold_restore();
-  Result<void> level(OwnRow row, const MetaChange& change);
+  Result<void> level(OwnRow row, const MetaChange& change, bool is_repair = false);
   Checkpoint checkpoint_at(const CopyProgress& progress) const;
 
   const std::shared_ptr<CommittedCopy> committed_;

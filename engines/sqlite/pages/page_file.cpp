@@ -66,9 +66,16 @@ Checksums PageFile::compute_checksums(const PageLayout& layout) {
 void PageFile::begin_writing() {
   commit();
   statements_->begin_write.run();
+  has_written_ = false;
+}
+
+void PageFile::expect_growth(const PageLayout& before, PageNumber last) {
+  if (!has_written_ && !appended_) appended_ = AppendedPages::begin(database_, before, last);
 }
 
 void PageFile::write(PageNumber page, std::string_view bytes) {
+  has_written_ = true;
+  if (appended_ && appended_->take(page, bytes)) return;
   statements_->write.bind(1, std::int64_t{page});
   statements_->write.bind(2, BlobView{bytes});
   statements_->write.run();
@@ -85,9 +92,11 @@ void PageFile::write_first_page(std::string_view bytes, std::optional<PageNumber
 
 void PageFile::commit() {
   if (!is_in_transaction()) return;
+  if (appended_) appended_->finish();
   const GatheredFrames together(database_.getHandle(), frames_);
   statements_->commit.run();
   together.check_written();
+  appended_.reset();
 }
 
 void PageFile::end_reading() noexcept {
@@ -98,6 +107,7 @@ void PageFile::end_reading() noexcept {
 
 void PageFile::rollback() noexcept {
   if (is_in_transaction()) database_.tryExec("ROLLBACK");
+  appended_.reset();
 }
 
 }  // namespace quorate

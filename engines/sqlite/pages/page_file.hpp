@@ -7,11 +7,13 @@
 #include <SQLiteCpp/Database.h>
 
 #include <filesystem>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
 
 #include "engines/sqlite/base/raw_statement.hpp"
+#include "engines/sqlite/pages/appended_pages.hpp"
 #include "engines/sqlite/pages/checksums.hpp"
 
 namespace quorate {
@@ -32,6 +34,9 @@ class PageFile {
   Checksums compute_checksums(const PageLayout& layout);
 
   void begin_writing();
+  // Announces that the transaction takes the database from this layout to `last` pages, and writes
+  // the new ones in ascending order. They may then bypass the WAL. No effect after a write.
+  void expect_growth(const PageLayout& before, PageNumber last);
   void write(PageNumber page, std::string_view bytes);
   // Must be the transaction's last write: a statement after it would notice a new schema, and would
   // cancel the truncation.
@@ -58,6 +63,9 @@ class PageFile {
   SQLite::Database database_;
   std::optional<Statements> statements_;
   std::string frames_;
+  // In this transaction.
+  bool has_written_ = false;
+  std::unique_ptr<AppendedPages> appended_;
 };
 
 }  // namespace quorate

@@ -3,12 +3,7 @@
 #include <SQLiteCpp/Exception.h>
 #include <sqlite3.h>
 
-#define XXH_INLINE_ALL
-#include <xxhash.h>
-
-// The library's XXH3 for the processor's widest vectors. Null where the library has none.
-// NOLINTNEXTLINE(readability-identifier-naming)
-extern "C" [[gnu::weak]] std::uint64_t XXH3_64bits_dispatch(const void* bytes, std::size_t size);
+#include "core/util/widest_xxh3.hpp"
 
 namespace quorate {
 
@@ -56,9 +51,7 @@ void make_common(const PageLayout& layout, PageNumber page, std::string& bytes) 
 
 std::uint64_t checksum_of(PageNumber page, std::string_view bytes) {
   // A seed would cost more than a second round.
-  const std::uint64_t of_bytes = XXH3_64bits_dispatch != nullptr
-                                     ? XXH3_64bits_dispatch(bytes.data(), bytes.size())
-                                     : XXH3_64bits(bytes.data(), bytes.size());
+  const std::uint64_t of_bytes = xxh3::hash64(bytes);
   return XXH3_64bits_withSeed(&of_bytes, sizeof(of_bytes), page);
 }
 

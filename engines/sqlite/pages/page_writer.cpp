@@ -14,6 +14,7 @@ void PageWriter::hold(std::string_view changes, PageChangesReader& change, bool 
   if (!held_) {
     held_ = Held{.head = change.head()};
     held_digest_.reset();
+    if (!file_is_ahead) file_.expect_growth(layout(), change.head().pages);
   }
   held_->head = change.head();
   held_digest_.add_blob(changes);
@@ -115,14 +116,15 @@ void PageWriter::fill_ledger() {
   ledger_.settle();
 }
 
-void PageWriter::commit_checksums() {
+void PageWriter::commit_checksums(std::span<const std::uint64_t> passed_digests) {
   if (!held_) return;
   const std::uint64_t digest_before = checksums().digest();
   for (const auto& [page, checksum] : held_->checksums) committed_.checksums.set(page, checksum);
   committed_.checksums.truncate(held_->head.pages);
   if (!committed_.recent.is_followed()) return;
   const auto pages = std::views::keys(held_->checksums);
-  committed_.recent.add(digest_before, checksums().digest(), {pages.begin(), pages.end()});
+  committed_.recent.add(digest_before, checksums().digest(), {pages.begin(), pages.end()},
+                        passed_digests);
 }
 
 }  // namespace quorate

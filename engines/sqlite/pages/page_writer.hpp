@@ -49,8 +49,8 @@ class PageWriter {
   void write_with_row(const PageLayout& after, const std::string& row_page);
   // Commits the file.
   void commit_checked(const PageLayout& after, std::string_view row_page);
-  // Gives the copy the checksums of what is held.
-  void commit_checksums();
+  // Gives the copy the checksums of what is held. See RecentPages::add() for the digests.
+  void commit_checksums(std::span<const std::uint64_t> passed_digests = {});
   // Replaces the ledger's checksums with the copy's.
   void fill_ledger();
 

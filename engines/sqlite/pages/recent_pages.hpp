@@ -7,6 +7,7 @@
 #include <deque>
 #include <optional>
 #include <ranges>
+#include <span>
 #include <vector>
 
 #include "engines/sqlite/pages/page_layout.hpp"
@@ -17,12 +18,17 @@ class RecentPages {
  public:
   bool is_followed() const { return is_followed_; }
 
-  void add(std::uint64_t digest_before, std::uint64_t digest_after, std::vector<PageNumber> pages) {
+  // `passed`: the digests on the way, if the commit has several batches.
+  void add(std::uint64_t digest_before, std::uint64_t digest_after, std::vector<PageNumber> pages,
+           std::span<const std::uint64_t> passed = {}) {
     if (pages.empty()) return;
-    pages_ += pages.size();
-    batches_.push_back({.before = digest_before, .after = digest_after, .pages = std::move(pages)});
+    pages_ += pages.size() + passed.size();
+    batches_.push_back({.before = digest_before,
+                        .after = digest_after,
+                        .pages = std::move(pages),
+                        .passed = {passed.begin(), passed.end()}});
     for (; batches_.size() > kMostBatches || pages_ > kMostPages; batches_.pop_front())
-      pages_ -= batches_.front().pages.size();
+      pages_ -= batches_.front().pages.size() + batches_.front().passed.size();
   }
 
   // Returns the pages that differ between the two digests, and perhaps more, in ascending order.
@@ -33,7 +39,7 @@ class RecentPages {
     for (const Batch& batch : std::views::reverse(batches_)) {
       if (now == since || batch.after != now) break;
       changed.insert(changed.end(), batch.pages.begin(), batch.pages.end());
-      now = batch.before;
+      now = std::ranges::count(batch.passed, since) != 0 ? since : batch.before;
     }
     if (now != since) return std::nullopt;
     std::ranges::sort(changed);
@@ -49,6 +55,7 @@ class RecentPages {
     std::uint64_t before = 0;
     std::uint64_t after = 0;
     std::vector<PageNumber> pages;
+    std::vector<std::uint64_t> passed;
   };
 
   bool is_followed_ = false;

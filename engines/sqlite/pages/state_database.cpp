@@ -43,6 +43,12 @@ CREATE TABLE checksums (
 constexpr const char* kCreateGrants =
     "CREATE TABLE IF NOT EXISTS grants (key TEXT PRIMARY KEY, record BLOB NOT NULL) WITHOUT ROWID";
 
+// Created with the first repair. Release 0.4 ignores it, but would refuse a longer checkpoint.
+constexpr const char* kCreateRepair = R"(
+CREATE TABLE IF NOT EXISTS repair (  -- there is one row
+  pages_digest INTEGER NOT NULL      -- of pages that were trusted as they were found
+))";
+
 // A commit removes more expired outcomes than it adds, so that they do not accumulate.
 constexpr std::size_t kRemovedAtLeast = 16;
 
@@ -57,7 +63,7 @@ std::uint64_t number_in(SQLite::Database& database, const char* sql) {
 std::uint64_t checked_id(SQLite::Database& database) {
   const std::uint64_t format = number_in(database, "PRAGMA user_version");
   const bool is_confirmed = format == number_in(database, "PRAGMA application_id");
-  if (format > kVolumesFormat && is_confirmed) throw_later_format(database, as_signed(format));
+  if (format > kStateFormat && is_confirmed) throw_later_format(database, as_signed(format));
   if (!is_format_of_pages(as_signed(format)) || !is_confirmed)
     throw_damage("it is not a state database");
   return number_in(database, "SELECT id FROM state");
@@ -169,6 +175,11 @@ void store_checkpoint(SQLite::Database& database, const Checkpoint& checkpoint,
   RawStatement update(database.getHandle(), "UPDATE state SET checkpoint = ?");
   update.bind(1, BlobView{bytes});
   update.run();
+  if (checkpoint.is_repair) {
+    database.exec(kCreateRepair);
+    database.exec("REPLACE INTO repair (rowid, pages_digest) VALUES (1, " +
+                  std::to_string(as_signed(checkpoint.pages_digest)) + ")");
+  }
   database.exec("DELETE FROM checksums WHERE chunk >= " + std::to_string(checksums.chunks()));
   RawStatement replace(database.getHandle(), "REPLACE INTO checksums VALUES (?, ?)");
   for (const std::size_t chunk : checksums.changed_chunks()) {
@@ -302,6 +313,11 @@ Checkpoint StateDatabase::checkpoint() {
   return checkpoint;
 }
 
+std::optional<std::uint64_t> StateDatabase::repaired_digest() {
+  if (!database_.tableExists("repair")) return std::nullopt;
+  return number_in(database_, "SELECT pages_digest FROM repair");
+}
+
 std::optional<Checksums> StateDatabase::checksums() {
   Checksums checksums;
   RawStatement chunks(database_.getHandle(),
@@ -327,6 +343,16 @@ std::optional<std::string> StateDatabase::find_outcome(const std::string& key,
   if (find_.step()) outcome = find_.bytes(0);
   find_.reset();
   return outcome;
+}
+
+std::uint64_t StateDatabase::bytes_of_outcomes_above(std::size_t bytes, std::int64_t now_us) {
+  RawStatement sum(
+      database_.getHandle(),
+      "SELECT sum(length(outcome)) FROM outcomes WHERE length(outcome) > ? AND +expires_us > ?");
+  sum.bind(1, as_signed(bytes));
+  sum.bind(2, now_us);
+  sum.step();
+  return static_cast<std::uint64_t>(sqlite3_column_int64(sum.handle(), 0));
 }
 
 void StateDatabase::for_each_outcome(std::int64_t now_us, const OutcomeSink& take) {

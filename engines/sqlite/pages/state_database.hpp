@@ -38,6 +38,8 @@ struct Checkpoint {
   std::uint64_t pages_digest = 0;
   // Stored only for a plain database, and without the fields of its header's stamp.
   OwnRow row = {};
+  // The log does not lead to these pages. Read back with StateDatabase::repaired_digest().
+  bool is_repair = false;
 };
 
 // The checksums must be as of the row's entry.
@@ -81,10 +83,13 @@ class StateDatabase {
   // Fills in the membership and the accounts.
   void load(ClusterMeta& meta);
   Checkpoint checkpoint();
+  // The digest of the pages at the last checkpoint that was a repair, if there has been one.
+  std::optional<std::uint64_t> repaired_digest();
   // Returns nullopt if they are not those of the checkpoint.
   std::optional<Checksums> checksums();
   // `now_us` is CopyProgress::elapsed_us. Outcomes that have expired are left out.
   std::optional<std::string> find_outcome(const std::string& key, std::int64_t now_us);
+  std::uint64_t bytes_of_outcomes_above(std::size_t bytes, std::int64_t now_us);
   void for_each_outcome(std::int64_t now_us, const OutcomeSink& take);
   // Adds "_cluster_keys", "_cluster_accounts" and "_cluster_history" to the tables, unless they
   // are empty.

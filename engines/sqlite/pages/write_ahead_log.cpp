@@ -12,10 +12,12 @@
 #include <memory>
 #include <utility>
 
+#include "core/runtime/contention.hpp"
 #include "core/storage/space_reserve.hpp"
 #include "engines/sqlite/base/paced_file.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/pages/page_file.hpp"
+#include "engines/sqlite/pages/wal_index.hpp"
 #include "engines/sqlite/pages/wal_layout.hpp"
 
 namespace quorate {
@@ -62,10 +64,7 @@ Result<int> copy_log(const std::filesystem::path& file) {
     return {};
   });
   if (!opened) return 0;
-  sqlite3_file* written = nullptr;
-  sqlite3_file_control(connection->database().getHandle(), "main", SQLITE_FCNTL_FILE_POINTER,
-                       &written);
-  sync_in_steps<kCheckpointStepBytes>(written);
+  sync_in_steps<kCheckpointStepBytes>(database_file_of(connection->database().getHandle()));
   const Result<Copied> copied =
       checkpoint_if_possible(connection->database().getHandle(), SQLITE_CHECKPOINT_PASSIVE);
   if (!copied) return fail(copied);
@@ -177,14 +176,7 @@ bool WriteAheadLog::is_deleted() const {
 }
 
 std::uint32_t WriteAheadLog::index_word(std::size_t position) const {
-  constexpr int kIndexBlockBytes = 32'768;
-  sqlite3_file* file = nullptr;
-  sqlite3_file_control(connection_.getHandle(), "main", SQLITE_FCNTL_FILE_POINTER, &file);
-  volatile void* index = nullptr;
-  const int code = file->pMethods->xShmMap(file, 0, kIndexBlockBytes, 0, &index);
-  if (code != SQLITE_OK || index == nullptr)
-    throw SQLite::Exception("The index of the write-ahead log cannot be read", SQLITE_IOERR_SHMMAP);
-  return static_cast<const volatile std::uint32_t*>(index)[position];
+  return WalIndex(connection_.getHandle()).header_word(position);
 }
 
 Result<void> WriteAheadLog::sync() {
@@ -277,10 +269,14 @@ Result<void> WriteAheadLog::start_writing(PacedWriteback& writeback, std::uint64
     struct stat status = {};
     inode_ = ::stat(file_name(), &status) == 0 ? status.st_ino : 0;
   }
-  if (!file_ && pages * frame_bytes_ < footprint_.paced_from_bytes) return {};
+  const std::uint64_t bytes = pages * frame_bytes_;
+  // Otherwise a checkpoint flushes megabytes at once, and the commits of all databases wait.
+  const bool is_paced = file_ || bytes >= footprint_.paced_from_bytes ||
+                        (bytes >= kWritebackBytes && process_contention.exists());
+  if (!is_paced) return {};
   if (!file_) file_.emplace(file_name(), O_RDONLY);
   if (!file_->is_open()) return {};
-  if (writeback.wrote(file_->descriptor(), pages * frame_bytes_)) return {};
+  if (writeback.wrote(file_->descriptor(), bytes)) return {};
   return fail(ErrorCode::io_error, "The disk does not take the database's write-ahead log.");
 }
 
@@ -321,6 +317,11 @@ Result<void> WriteAheadLog::copy_if_due() {
   if (pages_ >= restart_at_) {
     if (auto copied = wait_for_copying(); !copied) return fail(copied);
     restart_at_ = pages_ + kRetryPages;
+    // This connection would flush everything at once, and the commits of all databases would wait.
+    if (process_contention.exists() && make_room(database_pages())) {
+      if (auto copied = std::async(std::launch::async, copy_log, database_).get(); !copied)
+        return fail(copied);
+    }
     return start_over_if_readers_allow();
   }
   if (copying_.valid()) {

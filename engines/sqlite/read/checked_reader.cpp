@@ -14,6 +14,12 @@ Result<Position> CheckedReader::pin() {
   return guarded([this] {
     Result<Position> position = SqliteReader::pin();
     if (position) pinned_.emplace(*copy_);
+    if (position || position.error().code != ErrorCode::corrupt) return position;
+    // A page that fails its checksum has another code. So an application has broken the schema on
+    // every node, and no copy is to blame.
+    const std::lock_guard lock(copy_->mutex);
+    if (copy_->row.sqlite_version == kApplicationsSqlite)
+      position.error().code = ErrorCode::sql_error;
     return position;
   });
 }

@@ -90,10 +90,15 @@ std::optional<ListedTable> find_table(sqlite3* database, const std::string& name
   return std::nullopt;
 }
 
-bool is_shadow_table(sqlite3* database, const std::string& name) {
+std::optional<std::string> possible_owner_of(const std::string& name) {
   const std::string ending = to_lower(name).substr(stem_of(name).size());
   const auto has_it = [&](std::string_view module) { return is_shadow_ending(module, ending); };
-  return (has_it("fts4") || has_it("fts5") || has_it("rtree")) &&
+  if (!has_it("fts4") && !has_it("fts5") && !has_it("rtree")) return std::nullopt;
+  return std::string(stem_of(name));
+}
+
+bool is_shadow_table(sqlite3* database, const std::string& name) {
+  return possible_owner_of(name) &&
          find_table(database, name).value_or(ListedTable{}).type == "shadow";
 }
 

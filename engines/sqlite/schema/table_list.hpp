@@ -27,6 +27,9 @@ std::vector<ListedTable> list_tables(sqlite3* database);
 // Returns the table that SQL would find by this name, or nullopt.
 std::optional<ListedTable> find_table(sqlite3* database, const std::string& name);
 
+// Returns the virtual table that would keep its data under this name, or nullopt.
+std::optional<std::string> possible_owner_of(const std::string& name);
+
 // Whether a virtual table keeps its data in it.
 bool is_shadow_table(sqlite3* database, const std::string& name);
 

@@ -1,5 +1,7 @@
 #include "engines/sqlite/statement/statement_cache.hpp"
 
+#include <algorithm>
+
 namespace quorate {
 
 Result<CompiledStatement*> StatementCache::get(Connection& connection, const std::string& sql) {
@@ -36,7 +38,8 @@ void StatementCache::settle() {
 }
 
 void StatementCache::trim(std::size_t keep) {
-  while (entries_.size() > keep && (entries_.size() > kMaxStatements || bytes_ > kMaxBytes)) {
+  const std::size_t max_bytes = share_.fit_to(std::min(bytes_, kMaxBytes));
+  while (entries_.size() > keep && (entries_.size() > kMaxStatements || bytes_ > max_bytes)) {
     bytes_ -= entries_.back().bytes;
     by_sql_.erase(entries_.back().sql);
     entries_.pop_back();
@@ -47,6 +50,7 @@ void StatementCache::clear() {
   by_sql_.clear();
   entries_.clear();
   bytes_ = 0;
+  share_.shrink_to(0);
 }
 
 }  // namespace quorate

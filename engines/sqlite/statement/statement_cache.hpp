@@ -6,6 +6,7 @@
 #include <string_view>
 #include <unordered_map>
 
+#include "core/util/cache_share.hpp"
 #include "engines/sqlite/statement/compiled_statement.hpp"
 
 namespace quorate {
@@ -42,6 +43,7 @@ class StatementCache {
   std::list<Entry> entries_;
   std::unordered_map<std::string_view, std::list<Entry>::iterator> by_sql_;
   std::size_t bytes_ = 0;
+  CacheShare share_;
 };
 
 }  // namespace quorate

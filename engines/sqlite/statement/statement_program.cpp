@@ -15,7 +15,7 @@
 namespace quorate {
 namespace {
 
-constexpr int kMainDatabase = 0;
+constexpr int kMainSchema = 0;
 
 // What a program opens: the first pages of tables and indexes, and virtual tables, which it does
 // not name but marks with their addresses.
@@ -42,7 +42,7 @@ Opened opened_by(sqlite3* database, const std::string& sql) {
     if (name == "VOpen")
       opened.virtual_tables.emplace(std::get<std::string_view>(program.column(5)));
     const bool opens = name == "OpenRead" || name == "OpenWrite" || name == "ReopenIdx";
-    if (!opens || number(4) != kMainDatabase) continue;
+    if (!opens || number(4) != kMainSchema) continue;
     opened.roots.insert(number(3));
     if (name != "OpenWrite" && !is_prologue) opened.read_roots.insert(number(3));
   }

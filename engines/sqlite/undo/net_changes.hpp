@@ -44,7 +44,7 @@ struct NetChange {
 };
 
 struct RowConflict {
-  // As in docs/guides/undo.md.
+  // As in docs/reference/undo.md.
   std::string reason;
   std::string detail;
 };

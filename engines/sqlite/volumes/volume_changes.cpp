@@ -4,46 +4,56 @@
 #include <optional>
 
 #include "core/volumes/volume_bytes.hpp"
+#include "engines/sqlite/volumes/edit_log.hpp"
+#include "engines/sqlite/volumes/stored_blocks.hpp"
 #include "engines/sqlite/volumes/volume_garbage.hpp"
 
 namespace quorate::volume {
 namespace {
 
-std::optional<std::uint64_t> only_number(const SelectedRows& row) {
-  return row ? std::optional(row.number(0)) : std::nullopt;
-}
+struct ChangeStore {
+  void operator()(const CutRow& cut);
+  void operator()(const BlockRow& block);
+  void operator()(const EditRow& edit);
+  void operator()(const InodeRow& inode);
+  void operator()(const NameRow& row);
 
-void store_volume_row(VolumeTables& tables, const VolumeState& state, const CutRow& cut) {
+  VolumeTables& tables;
+  VolumeState& state;
+  EditLog edits;
+  // Of the blocks that are still to come.
+  std::span<const std::uint64_t> checksums;
+};
+
+void ChangeStore::operator()(const CutRow& cut) {
+  edits.vacate(cut);
   detach_blocks(tables, cut, state.version);
   add_tombstone(tables, cut, state.version);
 }
 
-void store_volume_row(VolumeTables& tables, VolumeState& state, const BlockRow& block) {
+void ChangeStore::operator()(const BlockRow& block) {
   const auto [inode, number] = block.place;
   state.last_inode = std::max(state.last_inode, inode);
-  const std::uint64_t checksum = block_checksum(block.bytes);
-  const std::string_view bytes = checksum == 0 ? std::string_view() : block.bytes;
-  const std::optional<std::uint64_t> content = only_number(
-      tables.select("SELECT content FROM blocks WHERE inode = ? AND number = ?", inode, number));
-  if (content) {
-    tables.run("UPDATE contents SET bytes = ? WHERE id = ?", bytes, *content);
-    tables.run("UPDATE blocks SET version = ?, checksum = ? WHERE inode = ? AND number = ?",
-               state.version, checksum, inode, number);
-    return;
-  }
-  tables.run("INSERT INTO contents (bytes) VALUES (?)", bytes);
-  tables.run("INSERT INTO blocks VALUES (?, ?, ?, ?, ?)", inode, number, state.version, checksum,
-             tables.inserted_id());
+  edits.vacate({.inode = inode, .first = number, .end = number + 1});
+  store_block(tables, {.place = block.place, .checksum = checksums.front()}, block.bytes,
+              state.version);
+  checksums = checksums.subspan(1);
 }
 
-void store_volume_row(VolumeTables& tables, VolumeState& state, const InodeRow& inode) {
+void ChangeStore::operator()(const EditRow& edit) {
+  state.last_inode = std::max(state.last_inode, edit.place.inode);
+  edits.add(edit, state.version);
+}
+
+void ChangeStore::operator()(const InodeRow& inode) {
   state.last_inode = std::max(state.last_inode, inode.id);
   const std::optional<std::uint64_t> former_size =
-      only_number(tables.select("SELECT size FROM inodes WHERE id = ?", inode.id));
+      tables.select("SELECT size FROM inodes WHERE id = ?", inode.id).only_number();
   state.bytes -= former_size.value_or(0);
   if (inode.mode == 0) {
     if (former_size) --state.files;
     tables.run("DELETE FROM inodes WHERE id = ?", inode.id);
+    edits.vacate({.inode = inode.id});
     detach_blocks(tables, {.inode = inode.id}, state.version);
     add_tombstone(tables, inode, state.version);
     return;
@@ -58,7 +68,7 @@ void store_volume_row(VolumeTables& tables, VolumeState& state, const InodeRow& 
              attributes.take());
 }
 
-void store_volume_row(VolumeTables& tables, const VolumeState& state, const NameRow& row) {
+void ChangeStore::operator()(const NameRow& row) {
   if (row.inode != 0) {
     tables.run("REPLACE INTO names VALUES (?, ?, ?, ?)", row.directory, row.name, state.version,
                row.inode);
@@ -70,9 +80,24 @@ void store_volume_row(VolumeTables& tables, const VolumeState& state, const Name
 
 }  // namespace
 
-void store_change(VolumeTables& tables, VolumeState& state, const Change& change) {
-  ++state.version;
-  std::visit([&](const auto& row) { store_volume_row(tables, state, row); }, change);
+std::vector<std::uint64_t> checksums_of_blocks(const std::vector<Change>& changes) {
+  std::vector<std::uint64_t> checksums;
+  for (const Change& change : changes) {
+    if (const auto* const block = std::get_if<BlockRow>(&change))
+      checksums.push_back(block_checksum(block->bytes));
+  }
+  return checksums;
+}
+
+void store_changes(VolumeTables& tables, ReplayCache& replays, VolumeState& state,
+                   const std::vector<Change>& changes, std::span<const std::uint64_t> checksums) {
+  ChangeStore store{
+      .tables = tables, .state = state, .edits = {tables, replays}, .checksums = checksums};
+  for (const Change& change : changes) {
+    ++state.version;
+    std::visit(store, change);
+  }
+  store.edits.finish();
 }
 
 }  // namespace quorate::volume

@@ -1,10 +1,13 @@
 #include "engines/sqlite/volumes/volume_reader.hpp"
 
 #include <algorithm>
+#include <map>
 #include <mutex>
 #include <utility>
 
 #include "core/volumes/volume_bytes.hpp"
+#include "engines/sqlite/volumes/edit_log.hpp"
+#include "engines/sqlite/volumes/stored_blocks.hpp"
 #include "engines/sqlite/volumes/volume_garbage.hpp"
 
 namespace quorate::volume {
@@ -53,9 +56,17 @@ Change removal_at(const SelectedRows& row) {
   return removal;
 }
 
+bool concerns_blocks(const VolumeQuery& query) {
+  if (const auto* const changes = std::get_if<ChangesQuery>(&query.subject))
+    return changes->with_blocks;
+  return std::holds_alternative<ChecksumsQuery>(query.subject) ||
+         std::holds_alternative<BlocksQuery>(query.subject);
+}
+
 class VolumeReplyBuilder {
  public:
-  VolumeReplyBuilder(VolumeTables& tables, VolumeReply& reply) : tables_(tables), reply_(reply) {}
+  VolumeReplyBuilder(VolumeTables& tables, const EditedBlocks& edited, VolumeReply& reply)
+      : tables_(tables), edited_(edited), reply_(reply) {}
 
   void operator()(const StateQuery& /*query*/) {}
 
@@ -72,9 +83,14 @@ class VolumeReplyBuilder {
     SelectedRows tombstones =
         tables_.select("SELECT version, * FROM tombstones WHERE version > ? ORDER BY 1",
                        after == 0 ? latest : std::clamp(query.removals_after, after, latest));
-    for (std::uint64_t passed = after; inodes || names || blocks || tombstones;) {
-      const std::uint64_t version = std::min(
-          {version_at(inodes), version_at(names), version_at(blocks), version_at(tombstones)});
+    std::map<std::uint64_t, BlockPlace> edits;
+    for (const auto& [place, block] : edited_) {
+      if (block.version > after) edits.emplace(block.version, place);
+    }
+    for (std::uint64_t passed = after; inodes || names || blocks || tombstones || !edits.empty();) {
+      const std::uint64_t version =
+          std::min({version_at(inodes), version_at(names), version_at(blocks),
+                    version_at(tombstones), edits.empty() ? UINT64_MAX : edits.begin()->first});
       if (version <= passed || version > latest) throw_invalid_rows();
       if (!take_row()) {
         reply_.next_after = passed;
@@ -88,8 +104,10 @@ class VolumeReplyBuilder {
         add(name_at(names));
         names.next();
       } else if (version == version_at(blocks)) {
-        if (is_attached(blocks)) add(block_at(blocks));
+        if (is_current(blocks)) add(block_at(blocks));
         blocks.next();
+      } else if (const auto edit = edits.extract(version)) {
+        add(block_at(edit.mapped()));
       } else {
         Change removal = removal_at(tombstones);
         if (query.with_blocks || !std::holds_alternative<CutRow>(removal)) add(std::move(removal));
@@ -102,19 +120,25 @@ class VolumeReplyBuilder {
     SelectedRows row = tables_.select(
         "SELECT version, * FROM blocks WHERE (inode, number) >= (?, ?) ORDER BY inode, number",
         query.from.inode, query.from.number);
-    for (; row && take_row(); row.next()) {
-      if (is_attached(row)) reply_.checksums.push_back(checksum_at(row));
+    for (auto edit = edited_.lower_bound(query.from); row || edit != edited_.end();) {
+      const bool is_edit = edit != edited_.end() && (!row || edit->first < checksum_at(row).place);
+      const BlockChecksum next =
+          is_edit ? BlockChecksum{edit->first, edit->second.checksum} : checksum_at(row);
+      if (!take_row()) {
+        reply_.next_place = next.place;
+        return;
+      }
+      if (is_edit || is_current(row)) reply_.checksums.push_back(next);
+      if (is_edit) {
+        ++edit;
+      } else {
+        row.next();
+      }
     }
-    if (row) reply_.next_place = checksum_at(row).place;
   }
 
   void operator()(const BlocksQuery& query) {
-    for (const BlockPlace& place : query.wanted) {
-      const SelectedRows row =
-          tables_.select("SELECT version, * FROM blocks WHERE inode = ? AND number = ?",
-                         place.inode, place.number);
-      add(row && is_attached(row) ? block_at(row) : BlockRow{.place = place, .bytes = {}});
-    }
+    for (const BlockPlace& place : query.wanted) add(block_at(place));
   }
 
   void operator()(const DirectoryQuery& query) {
@@ -145,19 +169,24 @@ class VolumeReplyBuilder {
     reply_.changes.push_back(std::move(change));
   }
 
-  bool is_attached(const SelectedRows& block) {
-    return !is_detached(tables_, checksum_at(block).place, version_at(block));
+  bool is_current(const SelectedRows& block) {
+    const BlockPlace place = checksum_at(block).place;
+    return !edited_.contains(place) && !is_detached(tables_, place, version_at(block));
   }
 
   BlockRow block_at(const SelectedRows& row) {
-    const BlockChecksum expected = checksum_at(row);
-    const SelectedRows content =
-        tables_.select("SELECT bytes FROM contents WHERE id = ?", row.number(5));
-    if (!content || block_checksum(content.bytes(0)) != expected.checksum) throw_invalid_rows();
-    return {.place = expected.place, .bytes = std::string(content.bytes(0))};
+    const auto [place, checksum] = checksum_at(row);
+    return {.place = place, .bytes = stored_content(tables_, row.number(5), checksum)};
+  }
+
+  BlockRow block_at(BlockPlace place) {
+    const auto found = edited_.find(place);
+    if (found == edited_.end()) return {.place = place, .bytes = stored_block(tables_, place)};
+    return {.place = place, .bytes = found->second.checksum == 0 ? "" : found->second.bytes};
   }
 
   VolumeTables& tables_;
+  const EditedBlocks& edited_;
   VolumeReply& reply_;
   std::size_t rows_ = 0;
   std::size_t bytes_ = 0;
@@ -176,8 +205,27 @@ VolumeReply VolumeReader::read(const VolumeRead& asked) {
   VolumeReply reply{.state = read_volume_head(tables_, notes_).state};
   reply.state.max_bytes = asked.max_bytes;
   reply.next_after = reply.state.version;
-  std::visit(VolumeReplyBuilder(tables_, reply), asked.query.subject);
+  if (concerns_blocks(asked.query)) {
+    EditLog edits(tables_, replays_);
+    std::visit(VolumeReplyBuilder(tables_, edits.blocks(), reply), asked.query.subject);
+    edits.finish();
+  } else {
+    std::visit(VolumeReplyBuilder(tables_, {}, reply), asked.query.subject);
+  }
   return reply;
+}
+
+InodeRow VolumeReader::find(InodeId directory, std::string_view name) {
+  const SelectedRows row = tables_.select(
+      "SELECT version, * FROM inodes WHERE id = (SELECT inode FROM names WHERE directory = ? AND "
+      "name = ?)",
+      directory, name);
+  return row ? inode_at(row) : InodeRow();
+}
+
+PageOwner VolumeReader::last_owner() {
+  const SelectedRows row = tables_.select("SELECT owner FROM volume");
+  return decode_page_owner(row ? row.bytes(0) : "").value_or(PageOwner());
 }
 
 }  // namespace quorate::volume

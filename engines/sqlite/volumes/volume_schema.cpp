@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <span>
 #include <string>
 
 #include "core/storage/disk.hpp"
@@ -16,7 +17,9 @@ namespace {
 
 constexpr std::size_t kApplicationIdField = 68;
 // The file's user version. Any change of the texts below needs a new one.
-constexpr int kVolumeSchemaVersion = 1;
+constexpr int kVolumeSchemaVersion = 2;
+// It lacks the last of the texts.
+constexpr int kVersionWithoutEdits = 1;
 
 // A block's bytes have a table of their own. So the keys stay dense, and SQLite overwrites a block
 // in place, which leaves only the bytes that differ for the log.
@@ -38,16 +41,20 @@ constexpr auto kVolumeSchema = std::to_array<const char*>({
     "CREATE TABLE cuts (version INTEGER PRIMARY KEY, inode INT, start INT, stop INT) STRICT",
     "CREATE INDEX cuts_by_place ON cuts (inode, start, stop)",
     "CREATE TABLE tombstones (version INTEGER PRIMARY KEY, change BLOB) STRICT",
+    "CREATE TABLE edits (version INTEGER PRIMARY KEY, chain INT, changes BLOB) STRICT",
 });
 
-bool has_exact_schema(SQLite::Database& database) {
+bool has_exact_schema(SQLite::Database& database, int version) {
+  const auto expected =
+      std::span(kVolumeSchema)
+          .first(kVolumeSchema.size() - (version == kVersionWithoutEdits ? 1 : 0));
   SQLite::Statement definitions(database, "SELECT sql FROM main.sqlite_master");
   std::size_t count = 0;
   for (; definitions.executeStep(); ++count) {
     const std::string sql = definitions.getColumn(0).getString();
-    if (std::ranges::find(kVolumeSchema, sql) == kVolumeSchema.end()) return false;
+    if (std::ranges::find(expected, sql) == expected.end()) return false;
   }
-  return count == kVolumeSchema.size();
+  return count == expected.size();
 }
 
 }  // namespace
@@ -73,15 +80,20 @@ void create_volume_schema(SQLite::Database& database) {
   database.exec("PRAGMA main.user_version = " + std::to_string(kVolumeSchemaVersion));
 }
 
+void add_edits_table(SQLite::Database& database) {
+  database.exec(kVolumeSchema.back());
+  database.exec("PRAGMA main.user_version = " + std::to_string(kVolumeSchemaVersion));
+}
+
 Result<void> check_volume_schema(SQLite::Database& database) {
   if (database.execAndGet("PRAGMA main.application_id").getUInt() != kVolumeMark)
     return fail(not_a_volume("The database is not a volume."));
   const int version = database.execAndGet("PRAGMA main.user_version").getInt();
-  if (version != kVolumeSchemaVersion) {
+  if (version != kVolumeSchemaVersion && version != kVersionWithoutEdits) {
     return fail(not_a_volume("The volume has format " + std::to_string(version) +
                              ", which this release of Quorate does not know."));
   }
-  if (has_exact_schema(database)) return {};
+  if (has_exact_schema(database, version)) return {};
   return fail(not_a_volume("Another program has changed the schema of the volume."));
 }
 

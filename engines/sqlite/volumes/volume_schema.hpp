@@ -22,7 +22,9 @@ bool is_volume_file(const std::filesystem::path& file);
 bool has_no_schema(SQLite::Database& database);
 // Leaves the tables empty.
 void create_volume_schema(SQLite::Database& database);
-// Error: not_a_volume, unless it has the mark, this release's version, and exactly its schema.
+// Upgrades a volume of format 1.
+void add_edits_table(SQLite::Database& database);
+// Error: not_a_volume, unless it has the mark, a known version, and exactly its schema.
 Result<void> check_volume_schema(SQLite::Database& database);
 
 }  // namespace quorate::volume

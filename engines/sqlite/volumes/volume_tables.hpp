@@ -7,6 +7,7 @@
 #include <SQLiteCpp/Database.h>
 
 #include <cstdint>
+#include <optional>
 #include <string_view>
 #include <unordered_map>
 
@@ -41,6 +42,9 @@ class SelectedRows {
     if (static_cast<std::int64_t>(value) != stored) throw_invalid_rows();
     return value;
   }
+  std::optional<std::uint64_t> only_number() const {
+    return has_row_ ? std::optional(number(0)) : std::nullopt;
+  }
   // Valid until next().
   std::string_view bytes(int column) const { return statement_.bytes(column); }
 
@@ -71,6 +75,7 @@ class VolumeTables {
     select(sql, arguments...);
   }
   std::int64_t inserted_id() const { return database_.getLastInsertRowid(); }
+  SQLite::Database& database() { return database_; }
 
  private:
   static void bind(RawStatement& statement, int position, std::string_view bytes) {

@@ -4,6 +4,7 @@
 
 #include "core/util/digest.hpp"
 #include "core/util/unix_time.hpp"
+#include "core/volumes/volume_bytes.hpp"
 #include "core/volumes/volume_rules.hpp"
 #include "engines/sqlite/volumes/volume_changes.hpp"
 #include "engines/sqlite/volumes/volume_garbage.hpp"
@@ -18,6 +19,21 @@ constexpr std::size_t kCollectedInStep = kMaxCommitBytes / kBlockBytes;
 
 std::size_t rows_to_collect(const CommitStep& step) {
   return kCollectedInCommit + kCollectedPerChange * step.changes.size();
+}
+
+// Never 0.
+std::uint64_t hash_of_commit(const CommitStep& step, const std::vector<std::uint64_t>& checksums) {
+  Encoder out;
+  put_all(out, step.epoch, step.mount, step.version, step.ends_import);
+  for (const Change& change : step.changes) {
+    if (const auto* const block = std::get_if<BlockRow>(&change)) {
+      put_change(out, BlockRow{.place = block->place, .bytes = {}});
+    } else {
+      put_change(out, change);
+    }
+  }
+  for (const std::uint64_t checksum : checksums) out.put(checksum);
+  return digest_of(out.take()).low | 1U;
 }
 
 bool is_owned_by(const VolumeState& state, MountId mount) {
@@ -47,19 +63,18 @@ VolumeState VolumeWriter::create(const CreateStep& step) {
   VolumeTables tables(database_);
   VolumeHead head{.state = {.epoch = notes_->epoch, .is_importing = step.is_importing}};
   const std::int64_t now_ns = unix_ms() * 1'000'000;
-  store_change(tables, head.state,
-               InodeRow{.id = kRootInode,
-                        .mode = kRootMode,
-                        .accessed_ns = now_ns,
-                        .modified_ns = now_ns,
-                        .changed_ns = now_ns});
+  const InodeRow root{.id = kRootInode,
+                      .mode = kRootMode,
+                      .accessed_ns = now_ns,
+                      .modified_ns = now_ns,
+                      .changed_ns = now_ns};
+  store_changes(tables, replays_, head.state, {root}, {});
   write_volume_head(tables, head);
   return head.state;
 }
 
 VolumeWriter::Verdict VolumeWriter::perform(const VolumeStep& step, VolumeHead& head) {
-  if (const auto* changes = std::get_if<CommitStep>(&step.action))
-    return commit(*changes, digest_of(encode(step)).low | 1U, head);
+  if (const auto* changes = std::get_if<CommitStep>(&step.action)) return commit(*changes, head);
   if (const auto* takeover = std::get_if<TakeStep>(&step.action)) return take(*takeover, head);
   if (const auto* release = std::get_if<ReleaseStep>(&step.action)) {
     if (is_owned_by(head.state, release->mount)) set_owner({}, head);
@@ -82,17 +97,18 @@ VolumeWriter::Verdict VolumeWriter::take(const TakeStep& step, VolumeHead& head)
   return Verdict::done;
 }
 
-VolumeWriter::Verdict VolumeWriter::commit(const CommitStep& step, std::uint64_t hash,
-                                           VolumeHead& head) {
+VolumeWriter::Verdict VolumeWriter::commit(const CommitStep& step, VolumeHead& head) {
   VolumeState& state = head.state;
   if (step.epoch != state.epoch && obeys(VolumeRule::check_epoch)) return Verdict::other_epoch;
   if (!is_owned_by(state, step.mount) && obeys(VolumeRule::check_owner))
     return Verdict::other_owner;
+  const std::vector<std::uint64_t> checksums = checksums_of_blocks(step.changes);
+  const std::uint64_t hash = hash_of_commit(step, checksums);
   if (step.version != state.version) {
     if (hash == head.last_commit && obeys(VolumeRule::commit_once)) return Verdict::done;
     if (obeys(VolumeRule::check_version)) return Verdict::other_version;
   }
-  for (const Change& change : step.changes) store_change(*tables_, state, change);
+  store_changes(*tables_, replays_, state, step.changes, checksums);
   if (step.changes.empty()) ++state.version;
   if (step.ends_import) state.is_importing = false;
   head.last_commit = hash;

@@ -7,6 +7,7 @@
 
 #include "engines/sqlite/history/batch_history.hpp"
 #include "engines/sqlite/pages/page_copy.hpp"
+#include "engines/sqlite/volumes/replay_cache.hpp"
 #include "engines/sqlite/volumes/volume_head.hpp"
 
 namespace quorate::volume {
@@ -26,12 +27,13 @@ class VolumeWriter {
   VolumeState create(const CreateStep& step);
   Verdict perform(const VolumeStep& step, VolumeHead& head);
   Verdict take(const TakeStep& step, VolumeHead& head);
-  Verdict commit(const CommitStep& step, std::uint64_t hash, VolumeHead& head);
+  Verdict commit(const CommitStep& step, VolumeHead& head);
   void set_owner(const PageOwner& owner, VolumeHead& head);
 
   SQLite::Database& database_;
   PageCopy& copy_;
   BatchHistory& history_;
+  ReplayCache replays_;
   // Both are set when first needed.
   std::optional<VolumeNotes> notes_;
   std::optional<VolumeTables> tables_;

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "core/cluster/database_info.hpp"
 #include "core/commands/page_command.hpp"
 #include "core/data/turn_step.hpp"
 #include "core/pages/mount_rules.hpp"
@@ -84,6 +85,8 @@ Result<TransactionResult> MountWrites::run(const Transaction& command,
     done = take_pages(open, *step, limits);
   if (!done) return fail(done);
   if (head.action == PageAction::commit) {
+    open.user = command.user;
+    open.mount = head.mount;
     outcome.is_committed = true;
     outcome.digest = head.digest_after;
   }
@@ -141,9 +144,13 @@ Result<void> MountWrites::change_owner(Open& open, const PageStepHead& head,
   return {};
 }
 
-std::optional<std::uint32_t> MountWrites::seal() {
+std::optional<std::uint32_t> MountWrites::seal(BatchSummary& summary) {
   if (!open_) return std::nullopt;
   const bool marks = open_->marks;
+  if (!open_->user.empty()) summary.writers.insert(open_->user);
+  if (open_->mount != 0)
+    summary.writers.insert(
+        "mount " + (owner_.mount == 0 ? database_id_text(open_->mount) : "on " + owner_.host));
   if (open_->new_owner) owner_ = std::move(*open_->new_owner);
   open_.reset();
   return marks ? kApplicationsSqlite : draft_.sqlite_version();

@@ -21,8 +21,9 @@ class MountWrites {
   // After a failure, that must be discarded.
   Result<TransactionResult> run(const Transaction& command, const PrepareLimits& limits);
   void discard() { open_.reset(); }
-  // If the open batch has such steps, ends it and returns the SQLite version to seal it with.
-  std::optional<std::uint32_t> seal();
+  // If the open batch has such steps, ends it and returns the SQLite version to seal it with. Adds
+  // the writer to the summary.
+  std::optional<std::uint32_t> seal(BatchSummary& summary);
 
   // Error: database_owned or database_is_volume, unless the transaction may run although it is not
   // a mount's.
@@ -34,6 +35,8 @@ class MountWrites {
     // From this batch on, the database is an application's.
     bool marks = false;
     std::optional<PageOwner> new_owner = {};
+    std::string user = {};
+    MountId mount = 0;
   };
 
   Result<void> check_sender(const PageStepHead& head) const;

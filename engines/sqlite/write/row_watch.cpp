@@ -33,6 +33,7 @@ void add_rows(BatchSummary::Rows& rows, const BatchSummary::Rows& more) {
 
 void add_to(BatchSummary& summary, const BatchSummary& later) {
   append_definition(summary.definitions, later.definitions);
+  summary.writers.insert(later.writers.begin(), later.writers.end());
   for (const auto& [table, rows] : later.tables) add_rows(summary.tables[table], rows);
 }
 
@@ -136,7 +137,8 @@ void RowWatch::go_back_to(const Mark& mark) {
     written_[i]->second.rows = i < mark.rows.size() ? mark.rows[i] : BatchSummary::Rows();
 }
 
-void RowWatch::keep_transaction() {
+void RowWatch::keep_transaction(const std::string& user) {
+  if (!user.empty()) summary_.writers.insert(user);
   append_definition(summary_.definitions, definitions_);
   for (const auto& table : written_) add_rows(summary_.tables[table->first], table->second.rows);
 }

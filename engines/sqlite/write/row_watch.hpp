@@ -53,7 +53,7 @@ class RowWatch {
   // Whether the transaction has written a row.
   bool has_written() const { return !written_.empty(); }
   // Adds the transaction to the summary.
-  void keep_transaction();
+  void keep_transaction(const std::string& user);
   // Returns the summary, and begins a new one.
   BatchSummary take_summary();
 

@@ -50,7 +50,8 @@ TransactionRunner::TransactionRunner(Connection& connection, PageCopy& copy, Bat
       roll_back_to_(connection.database(), "ROLLBACK TO _cluster_transaction"),
       roll_back_(connection.database(), "ROLLBACK"),
       read_cookie_(connection.handle(), "PRAGMA main.schema_version"),
-      executor_(connection, copy, recorder_, rows_, session_) {
+      executor_(connection, copy, recorder_, rows_, session_),
+      kept_results_(copy) {
   install_functions(connection.handle(), context_);
   install_repeatable_functions(connection.handle());
   executor_.look_for_virtual_tables();
@@ -74,7 +75,7 @@ void TransactionRunner::begin() {
 }
 
 void TransactionRunner::keep(const Transaction& transaction) {
-  rows_.keep_transaction();
+  rows_.keep_transaction(transaction.user);
   recorder_.keep_transaction(transaction);
 }
 
@@ -84,6 +85,7 @@ void TransactionRunner::begin_batch() {
   has_committed_ = false;
   rows_.take_summary();
   recorder_.begin_batch();
+  kept_results_.begin_batch();
 }
 
 Result<TransactionResult> TransactionRunner::run(const Transaction& transaction,
@@ -318,6 +320,7 @@ Result<TransactionResult> TransactionRunner::run_statements(const Transaction& t
     return fail(checked);
   }
   if (auto kept = check_kept(transaction, result, limits); !kept) return fail(kept);
+  if (auto kept = kept_results_.admit(transaction, result, limits); !kept) return fail(kept);
   if (auto ended = is_only_tried(transaction) ? Result<void>() : session_.finish(transaction);
       !ended)
     return fail(ended);

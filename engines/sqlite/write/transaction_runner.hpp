@@ -8,6 +8,7 @@
 #include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/functions/functions.hpp"
 #include "engines/sqlite/pages/page_copy.hpp"
+#include "engines/sqlite/write/kept_results.hpp"
 #include "engines/sqlite/write/row_watch.hpp"
 #include "engines/sqlite/write/session_state.hpp"
 #include "engines/sqlite/write/statement_executor.hpp"
@@ -86,6 +87,7 @@ class TransactionRunner {
   SQLite::Statement roll_back_;
   RawStatement read_cookie_;
   StatementExecutor executor_;
+  KeptResults kept_results_;
   // CPU time of this thread when the batch began.
   std::chrono::microseconds batch_began_{};
   // StatementExecutor::definitions() when the batch began.

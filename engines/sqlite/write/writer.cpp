@@ -267,7 +267,7 @@ Result<ChangesPart> Writer::changes(std::size_t max_bytes) {
     return fail(ErrorCode::internal, "changes() needs an open batch.");
   return attempt([&]() -> Result<ChangesPart> {
     if (draft_.is_sealing()) return take(max_bytes);
-    const std::optional<std::uint32_t> of_mount = mounts_.seal();
+    const std::optional<std::uint32_t> of_mount = mounts_.seal(shelf_.summary);
     if (of_mount) {
       draft_.shelve();
       is_open_ = false;

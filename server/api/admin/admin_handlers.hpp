@@ -23,6 +23,7 @@ HandlerResult delete_grant(const ClusterServices& services, const HttpRequest& r
 HandlerResult get_cluster(const ClusterServices& services, const HttpRequest& request);
 HandlerResult get_cluster_identity(const ClusterServices& services, const HttpRequest& request);
 HandlerResult put_cluster_mode(const ClusterServices& services, const HttpRequest& request);
+HandlerResult post_cluster_upgrade(const ClusterServices& services, const HttpRequest& request);
 HandlerResult post_cluster_verify(const ServedDatabase& served, const HttpRequest& request);
 HandlerResult post_cluster_leader(const ClusterServices& services, const HttpRequest& request);
 HandlerResult post_cluster_nodes(const ClusterServices& services, const HttpRequest& request);
@@ -51,5 +52,10 @@ HandlerResult post_vacuum(const ServedDatabase& served, const HttpRequest& reque
 // handle_health.cpp
 HandlerResult get_healthz(const HttpRequest& request);
 HandlerResult get_readyz(const ClusterServices& services, const HttpRequest& request);
+
+HandlerResult get_settings(const ClusterServices& services, const HttpRequest& request);
+HandlerResult get_setting(const ClusterServices& services, const HttpRequest& request);
+HandlerResult put_setting(const ClusterServices& services, const HttpRequest& request);
+HandlerResult delete_setting(const ClusterServices& services, const HttpRequest& request);
 
 }  // namespace quorate

@@ -56,6 +56,11 @@ JsonTree to_json(const BackupReport& backup) {
     json["index"] = backup.index;
     json["complete_at"] = time_text(backup.complete_ms);
   }
+  if (backup.log_index != 0) {
+    json["databases"] = {{"index", backup.log_index},
+                         {"unrestorable", backup.unrestorable},
+                         {"unrestorable_count", backup.unrestorable_count}};
+  }
   JsonTree& check = json["restore_check"];
   check["state"] = !backup.check_failure.empty() ? "failed"
                    : backup.checked_ms == 0      ? "none"
@@ -100,6 +105,7 @@ JsonTree to_json(const Health& health, bool legacy_roles) {
   json["health"] = {{"can_read", to_json(health.can_read)},
                     {"can_commit", to_json(health.can_commit)},
                     {"safe_to_stop", to_json(health.safe_to_stop)}};
+  json["upgraded"] = status.is_upgraded;
   if (status.backup) json["backup"] = to_json(*status.backup);
   return json;
 }

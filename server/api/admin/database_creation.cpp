@@ -12,6 +12,7 @@
 #include "server/backup/restoring/past_database.hpp"
 #include "server/http/await_result.hpp"
 #include "server/http/problem.hpp"
+#include "server/settings/settings_service.hpp"
 
 namespace quorate {
 namespace {
@@ -68,7 +69,7 @@ class DatabaseCreation {
       const bool is_deleted = present.error().reason == ErrorReason::unknown_database;
       co_return is_deleted ? created : present;
     }
-    const bool is_own = present->id != kMainDatabase && ((present->id ^ id_) & kKeyedIdBits) == 0;
+    const bool is_own = ((present->id ^ id_) & kKeyedIdBits) == 0;
     co_return is_own ? present : created;
   }
 
@@ -83,7 +84,7 @@ class DatabaseCreation {
 
   awaitable<Result<DatabaseInfo>> create_from_base() {
     if (auto free = co_await check_name_is_free(); !free) co_return fail(free);
-    const PendingBase::Target target{.id = id_, .max_bytes = wanted_.max_bytes};
+    const PendingBase::Target target{.max_bytes = wanted_.max_bytes};
     Result<PendingBase> base = co_await PendingBase::for_creation(
         services_.process, request_, target, deadline_after(services_.limits.core.default_timeout));
     if (!base) co_return fail(base);
@@ -126,13 +127,14 @@ class DatabaseCreation {
   }
 
   awaitable<Result<void>> copy_from_backup(PendingBase& base) {
-    if (!services_.backup_keeper) {
+    const BackupOptions backup = services_.settings.applied().backup_options();
+    if (backup.to.empty()) {
       co_return fail(ErrorCode::malformed_request,
                      "\"at\" requires a continuous backup, and this server has no --backup-to. "
                      "Without \"at\", the database is forked as it is now.");
     }
-    PendingBase::Writer write = [this](const std::filesystem::path& target) {
-      return copy_past_database(services_.process.cluster, services_.backup_keeper->options(),
+    PendingBase::Writer write = [this, backup](const std::filesystem::path& target) {
+      return copy_past_database(services_.process.cluster, backup,
                                 {.name = wanted_.from, .moment = *wanted_.at}, target,
                                 [this] { return services_.process.stopping.load(); });
     };
@@ -219,7 +221,8 @@ awaitable<Result<DatabaseInfo>> find_in_catalog(const ClusterServices& services,
 }
 
 DatabaseInfo main_of(const DatabasePage& page) {
-  return {.name = std::string(kMainName), .bytes = page.main_bytes};
+  return {
+      .name = std::string(kMainName), .bytes = page.main_bytes, .disk_bytes = page.main_disk_bytes};
 }
 
 }  // namespace quorate

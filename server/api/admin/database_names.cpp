@@ -21,12 +21,22 @@ boost::asio::awaitable<Result<DatabasePage>> page_of_leader(const ClusterService
   co_return co_await await_result<DatabasePage>(deadline, std::move(start));
 }
 
+// Until a further database is created, members may be of a release that knows no such limit.
+boost::asio::awaitable<Result<DatabaseId>> id_of_main(const ClusterServices& services) {
+  DatabaseFilter all;
+  const Result<DatabasePage> page = co_await page_of_leader(services, std::move(all));
+  if (!page) co_return fail(page);
+  if (!page->databases.empty()) co_return kMainDatabase;
+  co_return fail(ErrorCode::malformed_request,
+                 "A token can be limited to main only while the cluster has another database. "
+                 "Create one first.");
+}
+
 }  // namespace
 
 boost::asio::awaitable<Result<DatabaseNames>> names_of_databases(const ClusterServices& services,
                                                                  const std::set<DatabaseId>& ids) {
-  DatabaseNames names;
-  if (ids.contains(kMainDatabase)) names.emplace(kMainDatabase, kMainName);
+  DatabaseNames names{{kMainDatabase, std::string(kMainName)}};
   for (auto next = ids.upper_bound(kMainDatabase); next != ids.end();) {
     std::vector<DatabaseId> asked;
     while (next != ids.end() && asked.size() < kMaxDatabasesInPage) asked.push_back(*next++);
@@ -51,7 +61,9 @@ boost::asio::awaitable<Result<DatabaseIds>> ids_of_databases(const ClusterServic
   }
   const Result<DatabaseNames> confirmed = co_await names_of_databases(services, known);
   if (!confirmed) co_return fail(confirmed);
-  for (const auto& [id, name] : *confirmed) ids.emplace(name, id);
+  for (const auto& [id, name] : *confirmed) {
+    if (known.contains(id)) ids.emplace(name, id);
+  }
   for (const std::string& name : names) {
     if (ids.contains(name)) continue;
     DatabaseFilter filter{.name = name};
@@ -65,16 +77,12 @@ boost::asio::awaitable<Result<DatabaseIds>> ids_of_databases(const ClusterServic
 boost::asio::awaitable<Result<DatabaseId>> id_of_database(const ClusterServices& services,
                                                           const std::string& name) {
   if (auto valid = check_database_name(name); !valid) co_return fail(valid);
-  const bool is_main = name == kMainName;
-  DatabaseFilter filter{.name = is_main ? "" : name};
+  if (name == kMainName) co_return co_await id_of_main(services);
+  DatabaseFilter filter{.name = name};
   const Result<DatabasePage> page = co_await page_of_leader(services, std::move(filter));
   if (!page) co_return fail(page);
-  if (!page->databases.empty()) co_return is_main ? kMainDatabase : page->databases.front().id;
-  if (!is_main) co_return fail(unknown_database(name));
-  // Until a further database is created, members may be of a release that knows no such limit.
-  co_return fail(ErrorCode::malformed_request,
-                 "A token can be limited to main only while the cluster has another database. "
-                 "Create one first.");
+  if (page->databases.empty()) co_return fail(unknown_database(name));
+  co_return page->databases.front().id;
 }
 
 }  // namespace quorate

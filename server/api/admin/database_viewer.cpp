@@ -23,7 +23,6 @@ boost::asio::awaitable<Result<DatabaseViewer>> DatabaseViewer::of(const ClusterS
 }
 
 bool DatabaseViewer::sees(const DatabaseInfo& info) const {
-  if (info.id == kMainDatabase) return sees_main();
   return !accounts_ || has_role_in(*accounts_, identity_, info.id, info.name);
 }
 

@@ -38,8 +38,7 @@ boost::asio::awaitable<Result<void>> clean_up_accounts(const ClusterServices& se
   if (!accounts) co_return fail(accounts);
   std::set<DatabaseId> gone;
   removal_for(**accounts, [&](DatabaseId id) {
-    if (id == deleted || (id != kMainDatabase && !(*directory)->known_database(id)))
-      gone.insert(id);
+    if (id == deleted || !(*directory)->known_database(id)) gone.insert(id);
     return false;
   });
   // This process may lag behind. The leader is asked after the accounts were read, so it knows

@@ -12,7 +12,7 @@ Result<UserRole> decode_role(const JsonPointer& place, JsonValue& value) {
   const Result<std::string> text = expect_string(place, value);
   if (!text) return fail(text);
   if (const std::optional<UserRole> role = parse_role(*text)) return *role;
-  return malformed(place, "must be none, read, write or admin.");
+  return malformed(place, "must be none, read, write, database_admin or admin.");
 }
 
 Result<TableAccess> decode_table_access(const JsonPointer& place, JsonValue& value) {
@@ -47,7 +47,7 @@ Result<Grant> decode_grant(const JsonPointer& place, JsonValue& value) {
     if (error) return fail(std::move(*error));
   }
   if (!role) return malformed(place, "needs the field \"role\".");
-  grant.role = *role;
+  grant.role = role_in_database(*role);
   return grant;
 }
 
@@ -66,11 +66,11 @@ Result<NamedGrants> decode_grants(const JsonPointer& place, JsonValue& value) {
 }
 
 Result<void> check_name_for_grant(const std::string& name) {
-  if (name != kMainName) return check_database_name(name);
+  if (auto valid = check_database_name(name); !valid || is_catalog_name(name)) return valid;
   return fail(
       ErrorCode::malformed_request,
       "The permissions in main are the user's own \"role\" and \"tables\". An admin there is "
-      "an admin of the cluster.");
+      "an admin of the cluster, and a database_admin one of main alone.");
 }
 
 JsonTree table_access_json(const TableAccess& tables) {

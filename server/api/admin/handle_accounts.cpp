@@ -7,7 +7,9 @@
 #include "core/util/unix_time.hpp"
 #include "server/api/admin/account_changes.hpp"
 #include "server/api/admin/admin_handlers.hpp"
+#include "server/api/admin/cluster_upgrade.hpp"
 #include "server/api/admin/grant_json.hpp"
+#include "server/api/admin/node_admission.hpp"
 #include "server/api/cluster_services.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/http/problem.hpp"
@@ -224,7 +226,8 @@ Result<User> find_for_new_password(const Accounts& accounts, const HttpRequest& 
   const User* user = accounts.users().find(name);
   if (const SharedValue<Login>& login = request.context.login; login && accounts.version() != 0) {
     const std::optional<DatabaseRole> in_main = accounts.role_of(*login);
-    const bool is_admin = !request.is_of_tenant && in_main && in_main->role == UserRole::admin;
+    const bool is_admin = !request.is_of_tenant && in_main &&
+                          accounts.users().find(login->user)->role == UserRole::admin;
     const bool knows_it = user != nullptr && login->user == name && !login->password.empty() &&
                           user->password_hash.ends_with(login->password);
     if (!is_admin && !knows_it) {
@@ -305,6 +308,11 @@ HandlerResult put_user(const ClusterServices& services, const HttpRequest& reque
         *decoded->password, former == nullptr ? "" : former->password_hash);
     if (!hash) co_return fail(hash);
     user.password_hash = std::move(*hash);
+  }
+  if (user.role == UserRole::database_admin) {
+    const Result<std::uint64_t> upgraded = co_await upgrade_cluster(
+        services.process.cluster, request, deadline_after(services.limits.core.default_timeout));
+    if (!upgraded) co_return fail(upgraded);
   }
   bool is_new = false;
   const auto change = [&](const Accounts& accounts) -> Result<AccountsChange> {
@@ -389,7 +397,12 @@ HandlerResult get_tokens(const ClusterServices& services, const HttpRequest& req
       tokens.push_back(to_json(token, *names));
     return true;
   });
-  co_return answer_with({{"tokens", std::move(tokens)}});
+  JsonTree json{{"tokens", std::move(tokens)}};
+  for (const Invitation& invitation : all_invitations(**accounts)) {
+    if (invitation.used_by.empty() && unix_ms() < invitation.expires_ms)
+      json["join_tokens"].push_back(describe_join_token(invitation));
+  }
+  co_return answer_with(json);
 }
 
 HandlerResult post_token(const ClusterServices& services, const HttpRequest& request) {

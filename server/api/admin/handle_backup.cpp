@@ -76,7 +76,7 @@ boost::asio::awaitable<std::set<std::string>> nodes_at(Cluster& cluster, std::ui
   co_return ids;
 }
 
-// Each node restarts to put the content in place. The client's next request may need all of them.
+// Each node reopens the database. The client's next request may need all of them.
 boost::asio::awaitable<void> wait_for_nodes(Cluster& cluster, const std::set<std::string>& ids,
                                             std::uint64_t index) {
   const Deadline deadline = deadline_after(kFollowTime);
@@ -107,7 +107,7 @@ HandlerResult get_backup(const ServedDatabase& served, const HttpRequest& reques
   RequestSlot turn(served.backups, 1);
   if (!turn.is_acquired())
     co_return fail(ErrorCode::overloaded, "A backup is already in progress.");
-  RequestSlot room(served.process.backups, kMostBackups + (served.is_main() ? 1 : 0));
+  RequestSlot room(served.process.backups, kMostBackups + served.files.own_slots);
   if (!room.is_acquired())
     co_return fail(ErrorCode::overloaded, "Too many backups are in progress. Retry shortly.");
   if (*consistency == ReadConsistency::linearizable) {
@@ -132,7 +132,7 @@ HandlerResult get_backup(const ServedDatabase& served, const HttpRequest& reques
     co_return fail(ErrorCode::io_error, "The backup that was made cannot be opened.");
   HttpResponse response{.content_type = "application/octet-stream", .index = position->index};
   const std::string name =
-      (served.is_main() ? "quorate" : served.name) + "-" + std::to_string(position->index) + ".db";
+      served.files.download_name + "-" + std::to_string(position->index) + ".db";
   response.headers.emplace_back("Content-Disposition", "attachment; filename=\"" + name + '"');
   if (request.method != HttpMethod::head)
     response.stream = std::make_unique<FileBody>(std::move(file), std::move(turn), std::move(room));
@@ -154,13 +154,14 @@ HandlerResult post_restore(const ServedDatabase& served, const HttpRequest& requ
   const RequestSlot turn(served.restores, 1);
   if (!turn.is_acquired())
     co_return fail(ErrorCode::overloaded, "A restore is already in progress.");
-  Result<PendingBase> base = PendingBase::for_restore(
-      served.process, request, {.id = served.access.id, .max_bytes = info->max_bytes});
+  Result<PendingBase> base = PendingBase::for_restore(served.process, request,
+                                                      {.is_plain = served.files.is_plain,
+                                                       .own_slots = served.files.own_slots,
+                                                       .max_bytes = info->max_bytes});
   if (!base) co_return fail(base);
   if (auto received = co_await base->receive(); !received) co_return fail(received);
   if (auto same = check_same_kind(*info, *base); !same) co_return fail(same);
-  std::set<std::string> restarting;
-  if (served.is_main()) restarting = co_await nodes_at(served.process.cluster, 0);
+  const std::set<std::string> running = co_await nodes_at(served.process.cluster, 0);
   const Result<std::uint64_t> index = co_await base->send(served.access);
   if (!index) {
     if (index.error().outcome == Outcome::not_applied) {
@@ -170,7 +171,7 @@ HandlerResult post_restore(const ServedDatabase& served, const HttpRequest& requ
     co_return fail(index);
   }
   co_await wait_for_content(served.access, *index);
-  if (served.is_main()) co_await wait_for_nodes(served.process.cluster, restarting, *index);
+  co_await wait_for_nodes(served.process.cluster, running, *index);
   co_return HttpResponse{
       .index = *index,
       .body = to_text(JsonTree{{"index", *index}, {"bytes", base->source_bytes()}})};

@@ -8,6 +8,7 @@
 #include "config/setting_values.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/admin/cluster_json.hpp"
+#include "server/api/admin/cluster_upgrade.hpp"
 #include "server/api/admin/node_admission.hpp"
 #include "server/api/cluster_services.hpp"
 #include "server/api/handler_tools.hpp"
@@ -17,6 +18,8 @@
 #include "server/http/request_target.hpp"
 #include "server/json/json_reader.hpp"
 #include "server/json/request_fields.hpp"
+#include "server/settings/settings_json.hpp"
+#include "server/settings/settings_service.hpp"
 
 namespace quorate {
 
@@ -96,9 +99,14 @@ HandlerResult get_cluster(const ClusterServices& services, const HttpRequest& re
   if (!parameters) co_return fail(parameters);
   const JudgedProcess judged = services.judged();
   Health health = co_await judge_health(judged, request.context);
-  co_await judge_backup_settings(judged, health);
+  const SettingsStatus settings = services.settings.status(health.cluster);
+  co_await judge_backup_settings(judged, settings, health);
   if (request.is_of_tenant) health = health_for_tenant(std::move(health));
-  co_return HttpResponse{.body = to_text(to_json(health, services.legacy_roles))};
+  const bool is_of_0_1 = settings.compatibility == Compatibility::v0_1;
+  JsonTree json = to_json(health, services.legacy_roles || is_of_0_1);
+  json["settings"] = to_json(
+      request.is_of_tenant ? SettingsStatus{.compatibility = settings.compatibility} : settings);
+  co_return HttpResponse{.body = to_text(json)};
 }
 
 HandlerResult get_cluster_identity(const ClusterServices& services, const HttpRequest& request) {
@@ -127,6 +135,15 @@ HandlerResult put_cluster_mode(const ClusterServices& services, const HttpReques
       co_await await_result<std::uint64_t>(deadline, std::move(start));
   if (!index) co_return fail(index);
   co_return changed(*index, {{"mode", to_string(mode)}, {"index", *index}});
+}
+
+HandlerResult post_cluster_upgrade(const ClusterServices& services, const HttpRequest& request) {
+  const Result<ClusterRequest> decoded = read_cluster_request(services.limits, request, {});
+  if (!decoded) co_return fail(decoded);
+  const Result<std::uint64_t> index =
+      co_await upgrade_cluster(services.process.cluster, request, deadline_after(decoded->timeout));
+  if (!index) co_return fail(index);
+  co_return changed(*index, {{"index", *index}});
 }
 
 HandlerResult post_cluster_verify(const ServedDatabase& served, const HttpRequest& request) {

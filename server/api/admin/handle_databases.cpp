@@ -5,6 +5,7 @@
 
 #include "common/json/json_tree.hpp"
 #include "core/history/history_time.hpp"
+#include "core/volumes/volume_limit.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/admin/database_creation.hpp"
 #include "server/api/admin/database_viewer.hpp"
@@ -21,15 +22,24 @@ namespace {
 constexpr std::uint64_t kDefaultDatabasesInPage = 100;
 constexpr std::int64_t kLargestSizeLimit = std::numeric_limits<std::int64_t>::max();
 
-JsonTree database_json(const DatabaseInfo& info) {
+JsonTree database_json(const DatabaseInfo& info, bool with_disk = false) {
   JsonTree json{
       {"name", info.name},
       {"id", database_id_text(info.id)},
       {"bytes", info.bytes},
       {"max_bytes", info.max_bytes == 0 ? JsonTree() : JsonTree(info.max_bytes)},
-      {"created_at", info.id == kMainDatabase ? JsonTree() : JsonTree(time_text(info.created_ms))}};
+      {"created_at", info.created_ms == 0 ? JsonTree() : JsonTree(time_text(info.created_ms))}};
   if (info.is_volume) json["is_volume"] = true;
+  // A leader of an earlier release reports none.
+  if (with_disk) json["disk_bytes"] = std::max(info.disk_bytes, info.bytes);
   return json;
+}
+
+Result<bool> asks_for_disk(const HttpRequest& request) {
+  const std::string* const text = request.find_query("disk");
+  if (text == nullptr || *text == "false") return false;
+  if (*text == "true") return true;
+  return fail(ErrorCode::malformed_request, "The query parameter disk must be true or false.");
 }
 
 // Returns `absent` if the request has no such query parameter.
@@ -132,11 +142,13 @@ Result<CatalogChange> decode_database_patch(const JsonLimits& limits, const Http
 }  // namespace
 
 HandlerResult get_databases(const ClusterServices& services, const HttpRequest& request) {
-  if (auto known = check_query_parameters(request, {"limit", "after"}); !known)
+  if (auto known = check_query_parameters(request, {"limit", "after", "disk"}); !known)
     co_return fail(known);
   const Result<std::uint64_t> limit =
       positive_parameter(request, "limit", kMaxDatabasesInPage, kDefaultDatabasesInPage);
   if (!limit) co_return fail(limit);
+  const Result<bool> with_disk = asks_for_disk(request);
+  if (!with_disk) co_return fail(with_disk);
   const std::string* const given = request.find_query("after");
   const std::string after = given == nullptr ? "" : *given;
   const Result<DatabaseViewer> viewer = co_await DatabaseViewer::of(services, request);
@@ -156,19 +168,21 @@ HandlerResult get_databases(const ClusterServices& services, const HttpRequest& 
   if (all.size() > *limit) all.pop_back();
   JsonTree body{{"databases", JsonTree::array()},
                 {"next", has_more ? JsonTree(all.back().name) : JsonTree()}};
-  for (const DatabaseInfo& info : all) body["databases"].push_back(database_json(info));
+  for (const DatabaseInfo& info : all) body["databases"].push_back(database_json(info, *with_disk));
   co_return HttpResponse{.body = to_text(body)};
 }
 
 HandlerResult get_database(const ClusterServices& services, const HttpRequest& request) {
-  const Result<std::string> name = database_in_path(services, request);
+  const Result<std::string> name = database_in_path(services, request, {"disk"});
   if (!name) co_return fail(name);
+  const Result<bool> with_disk = asks_for_disk(request);
+  if (!with_disk) co_return fail(with_disk);
   const Result<DatabaseViewer> viewer = co_await DatabaseViewer::of(services, request);
   if (!viewer) co_return fail(viewer);
   const Result<DatabaseInfo> info = co_await find_in_catalog(services, request, *name);
   if (!info) co_return fail(info);
   if (!viewer->sees(*info)) co_return fail(unknown_database(*name));
-  co_return HttpResponse{.body = to_text(database_json(*info))};
+  co_return HttpResponse{.body = to_text(database_json(*info, *with_disk))};
 }
 
 HandlerResult put_database(const ClusterServices& services, const HttpRequest& request) {
@@ -187,11 +201,10 @@ HandlerResult patch_database(const ClusterServices& services, const HttpRequest&
   if (!name) co_return fail(name);
   Result<CatalogChange> change = decode_database_patch(services.limits.json, request);
   if (!change) co_return fail(change);
-  if (*name == kMainName && change->max_bytes.value_or(0) != 0)
-    co_return fail(ErrorCode::malformed_request, "The database main cannot have a size limit.");
   Result<DatabaseInfo> info = co_await find_in_catalog(services, request, *name);
   if (!info) co_return fail(info);
-  if (info->id != kMainDatabase && change->max_bytes) {
+  if (change->max_bytes && *change->max_bytes != info->max_bytes) {
+    if (auto safe = volume::check_new_limit(*info, *change->max_bytes); !safe) co_return fail(safe);
     change->id = info->id;
     const Result<DatabaseInfo> changed =
         co_await change_catalog(services, request, std::move(*change));
@@ -204,8 +217,6 @@ HandlerResult patch_database(const ClusterServices& services, const HttpRequest&
 HandlerResult delete_database(const ClusterServices& services, const HttpRequest& request) {
   const Result<std::string> name = database_in_path(services, request);
   if (!name) co_return fail(name);
-  if (*name == kMainName)
-    co_return fail(ErrorCode::malformed_request, "The database main cannot be deleted.");
   const Result<DatabaseInfo> info = co_await find_in_catalog(services, request, *name);
   if (!info) co_return fail(info);
   CatalogChange drop{.kind = CatalogChange::Kind::drop, .id = info->id};

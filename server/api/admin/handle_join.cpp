@@ -186,8 +186,7 @@ HandlerResult post_join_token(const ClusterServices& services, const HttpRequest
   const Result<std::uint64_t> index =
       co_await change_accounts(services.process, services.limits.core, request, change);
   if (!index) co_return fail(index);
-  JsonTree json{{"id", token.id}, {"expires_ms", invitation->expires_ms}};
-  if (!invitation->replaces.empty()) json["replaces"] = invitation->replaces;
+  JsonTree json = describe_join_token(*invitation);
   json["token"] = to_text(token);
   co_return HttpResponse{.status = 201, .index = *index, .body = to_text(json)};
 }

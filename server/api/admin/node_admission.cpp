@@ -109,4 +109,10 @@ boost::asio::awaitable<Result<void>> accept_certificate(const ClusterServices& s
   co_return Result<void>();
 }
 
+JsonTree describe_join_token(const Invitation& invitation) {
+  JsonTree json{{"id", invitation.id}, {"expires_ms", invitation.expires_ms}};
+  if (!invitation.replaces.empty()) json["replaces"] = invitation.replaces;
+  return json;
+}
+
 }  // namespace quorate

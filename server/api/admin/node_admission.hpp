@@ -7,8 +7,10 @@
 #include <cstdint>
 #include <optional>
 
+#include "common/json/json_tree.hpp"
 #include "server/api/cluster_services.hpp"
 #include "server/http/http_message.hpp"
+#include "server/joining/admission_records.hpp"
 
 namespace quorate {
 
@@ -32,5 +34,8 @@ boost::asio::awaitable<void> withdraw_revocation(const ClusterServices& services
 // Accepts the node's certificate, although it was removed or has no join token.
 boost::asio::awaitable<Result<void>> accept_certificate(const ClusterServices& services,
                                                         const HttpRequest& request, NodeId node);
+
+// What admins see of a join token. It has nothing of the secret.
+JsonTree describe_join_token(const Invitation& invitation);
 
 }  // namespace quorate

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "core/runtime/contention.hpp"
 #include "core/util/error_reason.hpp"
 #include "core/util/random_number.hpp"
 #include "core/util/running_digest.hpp"
@@ -14,7 +15,8 @@ namespace {
 
 using boost::asio::awaitable;
 
-constexpr std::size_t kBaseChunkBytes = 512UL * 1024;
+constexpr std::size_t kMinBaseChunkBytes = 512UL * 1024;
+constexpr std::size_t kMaxBaseChunkBytes = 2UL * 1024 * 1024;
 constexpr std::chrono::seconds kInstallTime{30};
 constexpr std::chrono::milliseconds kInstallPause{20};
 // An upload keeps its slot for as long as it likes. So the first slot is only for restores of
@@ -22,6 +24,13 @@ constexpr std::chrono::milliseconds kInstallPause{20};
 constexpr std::size_t kFirstCreationSlot = 1;
 constexpr std::size_t kFirstSharedSlot = 2;
 static_assert(kFirstSharedSlot + 1 < UploadPlace::kBaseSlots);
+
+// Each chunk costs every node two syncs, so a long file gets larger ones, unless the commits of
+// other databases would wait for them.
+std::size_t next_chunk_bytes(std::uint64_t sent_bytes) {
+  const bool is_long = sent_bytes >= 2 * kMaxBaseChunkBytes;
+  return is_long && !process_contention.exists() ? kMaxBaseChunkBytes : kMinBaseChunkBytes;
+}
 
 awaitable<Result<std::uint64_t>> send_record(Database& database, const HttpRequest& request,
                                              RestoreRecord record, Deadline deadline) {
@@ -67,9 +76,8 @@ Result<PendingBase> PendingBase::begin(ServerProcess& process, const HttpRequest
 
 Result<PendingBase> PendingBase::for_restore(ServerProcess& process, const HttpRequest& request,
                                              Target target) {
-  const bool is_main = target.id == kMainDatabase;
-  const std::size_t end = is_main ? kFirstCreationSlot : process.bases.size();
-  for (std::size_t number = is_main ? 0 : kFirstSharedSlot; number < end; ++number) {
+  for (std::size_t number = 0; number < process.bases.size(); ++number) {
+    if (number >= target.own_slots && number < kFirstSharedSlot) continue;
     RequestSlot slot(process.bases.at(number).taken, 1);
     if (slot.is_acquired()) return begin(process, request, target, number, std::move(slot));
   }
@@ -131,7 +139,7 @@ awaitable<Result<void>> PendingBase::make(Writer write) {
     worker_ = std::jthread([this, &write, done = std::move(done)]() mutable {
       Result<void> made = write ? write(file_->vacate()) : Result<void>();
       source_bytes_ = file_->size();
-      if (made) made = file_->make_base(target_.id != kMainDatabase);
+      if (made) made = file_->make_base(target_.is_plain);
       done(std::move(made));
     });
   };
@@ -143,7 +151,7 @@ awaitable<Result<void>> PendingBase::make(Writer write) {
 awaitable<Result<RestoreEnd>> PendingBase::send_chunks(const DatabaseAccess& access) {
   RunningDigest digest;
   while (true) {
-    Result<std::string> bytes = file_->read(digest.size(), kBaseChunkBytes);
+    Result<std::string> bytes = file_->read(digest.size(), next_chunk_bytes(digest.size()));
     if (!bytes) co_return fail(bytes);
     if (bytes->empty()) break;
     RestoreRecord chunk{.offset = digest.size(), .bytes = std::move(*bytes)};

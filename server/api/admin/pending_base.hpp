@@ -19,7 +19,9 @@ class PendingBase {
  public:
   // The database that the base is for.
   struct Target {
-    DatabaseId id = kMainDatabase;
+    // See ServedDatabase::Files for these two.
+    bool is_plain = true;
+    std::size_t own_slots = 0;
     // 0: no limit.
     std::uint64_t max_bytes = 0;
   };

@@ -80,7 +80,7 @@ Result<std::unique_ptr<UploadText>> open_text(const HttpLimits& http_limits,
   Result<TextDecoder> decoder = decoder_for(request);
   if (!decoder) return fail(decoder);
   UploadText::Options text{.joins_line_ends = !options.is_csv, .boundary = kCsvSampleBytes};
-  if (!options.rows_per_transaction) text.max_bytes = http_limits.body_bytes;
+  if (!options.rows_per_transaction) text.max_bytes = *http_limits.body_bytes;
   return std::make_unique<UploadText>(*request.upload, std::move(*decoder), text);
 }
 
@@ -112,7 +112,7 @@ HandlerResult run_ingest(const HttpRequest& request, std::unique_ptr<Ingest> ing
     append_receipt(response.body, **first, *receipt_style);
     co_return response;
   }
-  response.content_type = "application/x-ndjson";
+  if (reports_progress || !is_file_upload(request)) response.content_type = "application/x-ndjson";
   if (!reports_progress) co_return co_await finish_ingest(request, *ingest, std::move(response));
   response.stream =
       std::make_unique<IngestBody>(std::move(ingest), std::move(turn), *first, request.context.id);

@@ -20,10 +20,12 @@ Result<std::optional<std::size_t>> decode_rows(const JsonPointer& place, JsonVal
   return static_cast<std::size_t>(*rows);
 }
 
-Result<IngestOptions> with_target_options(const HttpRequest& request, IngestOptions options) {
+Result<IngestOptions> with_target_options(const HttpRequest& request, IngestOptions options,
+                                          Compatibility release) {
   // Release 0.2 had no uploads of CSV, and 0.3 none of NDJSON into a table.
-  if (options.is_csv && compat_release() == CompatRelease::v0_3)
-    options.csv = default_csv_options(CompatRelease::v0_3);
+  if (options.is_csv)
+    options.csv =
+        default_csv_options(release < Compatibility::v0_3 ? Compatibility::v0_4 : release);
   for (const QueryParameter& parameter : request.query) {
     if (auto set = options.csv.set(parameter.name, parameter.value); !set) return fail(set);
   }
@@ -40,30 +42,51 @@ Result<IngestOptions> with_target_options(const HttpRequest& request, IngestOpti
   return options;
 }
 
+Result<bool> is_csv_upload(const HttpRequest& request) {
+  const std::string_view type = request.headers.find("Content-Type");
+  const bool is_named_csv = names_media_type("text/csv", type);
+  const std::string* const format = request.find_query("format");
+  if (format == nullptr) return is_named_csv;
+  if (*format != "csv" && *format != "ndjson")
+    return fail(ErrorCode::malformed_request, "The query parameter format must be csv or ndjson.");
+  const bool is_csv = *format == "csv";
+  if (is_file_upload(request) || is_csv == is_named_csv) return is_csv;
+  return fail(ErrorCode::malformed_request,
+              "The query parameter format contradicts the Content-Type.");
+}
+
 }  // namespace
+
+bool is_file_upload(const HttpRequest& request) {
+  return names_media_type("application/octet-stream", request.headers.find("Content-Type"));
+}
 
 Result<IngestOptions> decode_ingest(const HttpRequest& request, const JsonLimits& json_limits,
                                     const CoreLimits& limits) {
-  const bool is_csv = names_media_type("text/csv", request.headers.find("Content-Type"));
+  const Result<bool> is_csv = is_csv_upload(request);
+  if (!is_csv) return fail(is_csv);
   const Result<void> known =
-      is_csv ? check_query_parameters(request, {"sql",           "rows_per_transaction",
-                                                "allow_no_rows", "mode",
-                                                "timeout_ms",    "integers",
-                                                "table",         "create",
-                                                "preview",       "separator",
-                                                "decimal",       "header_line",
-                                                "titles",        "types",
-                                                "skip_rows",     "progress",
-                                                "spaces",        "repeated_headers",
-                                                "empty_rows",    "formulas",
-                                                "conversions",   "blobs"})
-             : check_query_parameters(
-                   request, {"sql", "rows_per_transaction", "allow_no_rows", "mode", "timeout_ms",
-                             "integers", "progress", "table", "conversions"});
+      *is_csv ? check_query_parameters(request, {"sql",           "rows_per_transaction",
+                                                 "allow_no_rows", "mode",
+                                                 "timeout_ms",    "integers",
+                                                 "table",         "create",
+                                                 "preview",       "separator",
+                                                 "decimal",       "header_line",
+                                                 "titles",        "types",
+                                                 "skip_rows",     "progress",
+                                                 "spaces",        "repeated_headers",
+                                                 "empty_rows",    "formulas",
+                                                 "conversions",   "blobs",
+                                                 "format"})
+              : check_query_parameters(
+                    request, {"sql", "rows_per_transaction", "allow_no_rows", "mode", "timeout_ms",
+                              "integers", "progress", "table", "conversions", "format"});
   if (!known) return fail(known);
   Result<JsonValue> given = query_parameters_as_json(request.query, json_limits);
   if (!given) return fail(given);
-  IngestOptions options{.timeout = limits.default_timeout, .is_csv = is_csv};
+  IngestOptions options{.timeout = limits.default_timeout,
+                        .reports_progress = !is_file_upload(request),
+                        .is_csv = *is_csv};
   const JsonPointer root;
   std::optional<Error> error;
   for (JsonMember& member : *given->as<JsonValue::Object>()) {
@@ -86,7 +109,7 @@ Result<IngestOptions> decode_ingest(const HttpRequest& request, const JsonLimits
       store(expect_flag(field, member.value), options.is_preview, error);
     if (error) return fail(std::move(*error));
   }
-  return with_target_options(request, std::move(options));
+  return with_target_options(request, std::move(options), limits.compatibility);
 }
 
 }  // namespace quorate

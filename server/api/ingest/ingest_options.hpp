@@ -34,6 +34,9 @@ struct IngestOptions {
   CsvOptions csv = {};
 };
 
+// Whether the body is application/octet-stream. Clients that send this cannot read NDJSON either.
+bool is_file_upload(const HttpRequest& request);
+
 // Errors: malformed_request, limit_exceeded.
 Result<IngestOptions> decode_ingest(const HttpRequest& request, const JsonLimits& json_limits,
                                     const CoreLimits& limits);

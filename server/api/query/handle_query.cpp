@@ -196,9 +196,9 @@ HandlerResult answer_query(const ServedDatabase& served, const HttpRequest& requ
   const bool has_body = request.method == HttpMethod::post;
   const Result<void> parameters =
       has_body ? check_query_parameters(request, {"integers", "formulas"})
-               : check_query_parameters(request,
-                                        {"sql", "params", "consistency", "min_index", "max_rows",
-                                         "timeout_ms", "shape", "node", "integers", "formulas"});
+               : check_query_parameters(
+                     request, {"sql", "params", "bind", "consistency", "min_index", "max_rows",
+                               "timeout_ms", "shape", "node", "integers", "formulas"});
   if (!parameters) co_return fail(parameters);
   Result<JsonValue> body = has_body ? co_await read_body(request.body, served.limits.json)
                                     : query_parameters_as_json(request.query, served.limits.json);

@@ -99,9 +99,11 @@ JsonValue integer_or_text(const std::string& text) {
 }
 
 Result<JsonValue> parameter_as_json(const QueryParameter& parameter, const JsonLimits& limits) {
-  if (parameter.name == "params") {
+  if (parameter.name == "params" || parameter.name == "bind") {
     Result<JsonValue> params = read_json(parameter.value, limits);
-    if (!params) params.error().message = "The query parameter params: " + params.error().message;
+    if (!params)
+      params.error().message =
+          "The query parameter " + parameter.name + ": " + params.error().message;
     return params;
   }
   const bool is_number = parameter.name == "min_index" || parameter.name == "max_rows" ||
@@ -150,13 +152,13 @@ Result<JsonValue> query_parameters_as_json(const std::vector<QueryParameter>& pa
   JsonValue::Object object;
   for (const QueryParameter& parameter : parameters) {
     if (parameter.name == "integers" || parameter.name == "formulas") continue;
-    if (std::ranges::find(object, parameter.name, &JsonMember::name) != object.end()) {
-      return fail(ErrorCode::malformed_request,
-                  "The query parameter " + parameter.name + " is given twice.");
+    const std::string name = parameter.name == "bind" ? "params" : parameter.name;
+    if (std::ranges::find(object, name, &JsonMember::name) != object.end()) {
+      return fail(ErrorCode::malformed_request, "The query parameter " + name + " is given twice.");
     }
     Result<JsonValue> value = parameter_as_json(parameter, limits);
     if (!value) return value;
-    object.push_back({.name = parameter.name, .value = std::move(*value)});
+    object.push_back({.name = name, .value = std::move(*value)});
   }
   return JsonValue{std::move(object)};
 }

@@ -30,7 +30,7 @@ Result<TransactionRequest> take_transaction(const DatabaseAccess& access,
 
 Result<SharedSlots::Slot> take_turn(ServerProcess& process, const HttpLimits& http_limits,
                                     const HttpRequest& request) {
-  const std::string& client = client_name(request);
+  const std::string client = client_name(request);
   SharedSlots::Slot place = process.transaction_streams.take(client, http_limits.ingests);
   if (place && process.ingests.take(client, http_limits.ingests)) return place;
   return fail(ErrorCode::overloaded, "Too many uploads are in progress. Retry shortly.");

@@ -154,6 +154,7 @@ Result<InteractiveRequest> decode_interactive(JsonValue& body, const CoreLimits&
   Result<JsonValue::Object*> object = expect_object(root, body);
   if (!object) return fail(object);
   InteractiveRequest request{.timeout = limits.default_timeout};
+  std::optional<bool> is_concurrent;
   std::optional<Error> error;
   for (JsonMember& member : **object) {
     const JsonPointer field = root.at(member.name);
@@ -168,7 +169,7 @@ Result<InteractiveRequest> decode_interactive(JsonValue& body, const CoreLimits&
     } else if (member.name == "rollback") {
       store(expect_boolean(field, member.value), request.rolls_back, error);
     } else if (member.name == "concurrent") {
-      store(expect_boolean(field, member.value), request.is_concurrent, error);
+      store(expect_boolean(field, member.value), is_concurrent, error);
     } else if (member.name == "timeout_ms") {
       store(expect_timeout(field, member.value, limits), request.timeout, error);
     } else {
@@ -182,6 +183,8 @@ Result<InteractiveRequest> decode_interactive(JsonValue& body, const CoreLimits&
       (request.state.empty() || request.commits || !request.statements.empty()))
     return malformed(root.at("rollback"),
                      "must be sent with a state, and without statements or a commit.");
+  request.is_concurrent =
+      is_concurrent.value_or(request.state.empty() && *limits.compatibility <= Compatibility::v0_2);
   if (request.is_concurrent && !request.state.empty())
     return malformed(root.at("concurrent"), "must be sent with the first statements.");
   const bool ends = request.commits || request.rolls_back;

@@ -71,7 +71,7 @@ WaitingLines::Run* WaitingLines::run_before(std::uint64_t number, std::size_t mo
 
 bool WaitingLines::continues(const Run& run, const TransactionRequest& request) const {
   // A short timeout might end because of the other lines.
-  return request.timeout >= limits_.default_timeout && request.timeout == run.first.timeout &&
+  return request.timeout >= *limits_.default_timeout && request.timeout == run.first.timeout &&
          is_one_plain_statement(request.transaction) &&
          is_one_plain_statement(run.first.transaction) &&
          differ_only_in_values(run.first.transaction, request.transaction);

@@ -19,6 +19,7 @@ constexpr std::size_t kMostBytes = 5UL * 1024 * 1024 * 1024;
 constexpr std::string_view kOpenLog = "open";
 constexpr const char* kCopyMark = "-copy-";
 constexpr std::string_view kDatabasesMark = "-databases";
+constexpr std::string_view kPartialMark = "-partial";
 
 // With leading zeros, so that names are in the order of their numbers.
 std::string digits(std::uint64_t number) {
@@ -42,7 +43,8 @@ std::vector<std::string_view> words_of_file_name(std::string_view name) {
 void add(BackupCatalog& catalog, const std::string& name) {
   std::vector<std::string_view> words = words_of_file_name(name);
   const bool is_marked = name.ends_with(kDatabasesMark);
-  if (is_marked) words.pop_back();
+  const bool is_partial = name.ends_with(kPartialMark);
+  if (is_marked || is_partial) words.pop_back();
   if (words.size() == 5 && words[0] == "snapshot") {
     catalog.snapshots.push_back({.index = number_in(words[1]),
                                  .time_ms = static_cast<std::int64_t>(number_in(words[2])),
@@ -53,7 +55,12 @@ void add(BackupCatalog& catalog, const std::string& name) {
   if (words.size() == 4 && words[0] == "manifest") {
     catalog.manifests.push_back({.index = number_in(words[1]),
                                  .time_ms = static_cast<std::int64_t>(number_in(words[2])),
-                                 .log_after = number_in(words[3])});
+                                 .log_after = number_in(words[3]),
+                                 .is_partial = is_partial});
+  }
+  if (words.size() == 3 && words[0] == "lost") {
+    if (const auto id = parse_database_id(words[1]))
+      catalog.losses.emplace(*id, number_in(words[2]));
   }
   if (words.size() == 5 && words[0] == "log") {
     catalog.logs.push_back({.first = number_in(words[1]),
@@ -112,7 +119,12 @@ std::string name_of(const BackupLog& log) {
 
 std::string name_of(const BackupManifest& manifest) {
   return "manifest-" + digits(manifest.index) + "-" +
-         digits(static_cast<std::uint64_t>(manifest.time_ms)) + "-" + digits(manifest.log_after);
+         digits(static_cast<std::uint64_t>(manifest.time_ms)) + "-" + digits(manifest.log_after) +
+         std::string(manifest.is_partial ? kPartialMark : "");
+}
+
+std::string name_of(const BackupLoss& loss) {
+  return "lost-" + database_id_text(loss.first) + "-" + digits(loss.second);
 }
 
 std::optional<std::int64_t> time_of_database_part(std::string_view name) {

@@ -8,11 +8,11 @@
 //   CLUSTER/check-INDEX-TIME                  a restore of this index has passed its check
 //   CLUSTER/manifest-INDEX-TIME-AFTER         the databases besides `main`, and their snapshots
 //   CLUSTER/databases/ID-part-...             a part of such a snapshot
-//   CLUSTER/keeper                            who may add files
-//   (server/backup/writing/timeline_claim.hpp)
+//   CLUSTER/lost-ID-INDEX                     this database needs a snapshot, of INDEX or later
+//   CLUSTER/keeper                            who may add files (timeline_claim.hpp)
 //
 // Snapshots and digests are those of `main`. A snapshot's name ends in `-databases` if the cluster
-// has had others, and that of a log if it changes their catalog. Release 0.3 ignores such files.
+// has a catalog, and that of a log if it changes that. Release 0.3 ignores such files.
 //
 // TIME is in milliseconds since 1970. Nothing later is in the file. CLUSTER names a timeline, which
 // is one history of a cluster. The first has the cluster's id, and the others a timeline_name().
@@ -20,6 +20,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -30,9 +31,13 @@
 
 namespace quorate {
 
+// Stands in a name if `main` could not tell its digest.
+inline constexpr Digest kUnknownDigest{.high = ~0ULL, .low = ~0ULL};
+
 struct BackupSnapshot {
   Index index = 0;
   std::int64_t time_ms = 0;
+  // 0 for a snapshot that could not be taken.
   std::uint64_t parts = 0;
   // Of the content.
   Digest digest = {};
@@ -60,7 +65,12 @@ struct BackupManifest {
   Index log_after = 0;
   // False if it only stands for a snapshot of `main` from before there were other databases.
   bool is_stored = true;
+  // It lacks some snapshots, for which earlier manifests stand in. Release 0.4 ignores it.
+  bool is_partial = false;
 };
+
+// No snapshot so far leads a database to the end of the log. The next must have this index.
+using BackupLoss = std::pair<DatabaseId, Index>;
 
 // A part that belongs to no snapshot, because an upload or a removal did not end.
 struct StrayPart {
@@ -78,6 +88,7 @@ std::string name_of_part(const BackupSnapshot& snapshot, std::uint64_t number);
 std::string name_of(const BackupLog& log);
 std::string name_of(const BackupCheck& check);
 std::string name_of(const BackupManifest& manifest);
+std::string name_of(const BackupLoss& loss);
 // Returns the TIME in a name of name_of_part() for another database than `main`, else nullopt.
 std::optional<std::int64_t> time_of_database_part(std::string_view name);
 inline std::string name_of(const StrayPart& part) {
@@ -93,10 +104,11 @@ struct BackupCatalog {
   std::vector<BackupCheck> checks = {};
   std::vector<StrayPart> strays = {};
   std::vector<BackupManifest> manifests = {};
+  std::set<BackupLoss> losses = {};
 
   // Returns the name that a file of this timeline has in the store.
   std::string path_of(const std::string& name) const { return cluster_id + "/" + name; }
-  // Whether the cluster has had other databases than `main`.
+  // Whether the cluster has had a catalog.
   bool has_databases() const;
   // Returns the manifests, also those that are not stored, in the order of their times.
   std::vector<BackupManifest> all_manifests() const;

@@ -19,7 +19,9 @@ Result<std::string> BackupReader::read(const std::string& name) {
 
 Result<ManifestContent> BackupReader::read(const BackupManifest& manifest) {
   if (auto wanted = check_wanted(); !wanted) return fail(wanted);
-  return read_manifest(store_, files_, manifest);
+  Result<ManifestContent> content = read_manifest(store_, files_, manifest);
+  losses_.has_log |= !content && is_lost(content.error());
+  return content;
 }
 
 Result<void> BackupReader::read(std::span<const BackupLog> logs, Index after,
@@ -27,6 +29,10 @@ Result<void> BackupReader::read(std::span<const BackupLog> logs, Index after,
   for (const BackupLog& log : logs) {
     if (log.last <= after) continue;
     const Result<std::string> bytes = read(name_of(log));
+    if (!bytes && is_lost(bytes.error())) {
+      losses_.has_log = true;
+      losses_.log_end = log.first - 1;
+    }
     if (!bytes) return fail(bytes);
     const Result<LogFrame> frame = decode_log_frame(0, *bytes);
     if (!frame) return fail(frame);

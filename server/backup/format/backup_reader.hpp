@@ -14,6 +14,14 @@ namespace quorate {
 // Is told how many of how many files have been read.
 using OnRead = std::function<void(std::uint64_t done, std::uint64_t total)>;
 
+// What a restore has found unusable, even if older files could stand in.
+struct RestoreLosses {
+  std::set<DatabaseId> databases;
+  // A manifest, or the file of the log that follows this index.
+  bool has_log = false;
+  Index log_end = 0;
+};
+
 class BackupReader {
  public:
   // Returns whether more entries are wanted.
@@ -23,6 +31,7 @@ class BackupReader {
       : store_(store), files_(files), on_read_(std::move(on_read)) {}
 
   const BackupCatalog& files() const { return files_; }
+  RestoreLosses& losses() { return losses_; }
   // So many more files will be read.
   void expect(std::uint64_t count) { total_ += count; }
   // Error: shutting_down, once BackupStore::is_cancelled is set.
@@ -38,6 +47,7 @@ class BackupReader {
   BackupStore& store_;
   const BackupCatalog& files_;
   const OnRead on_read_;
+  RestoreLosses losses_;
   std::uint64_t done_ = 0;
   std::uint64_t total_ = 0;
 };

@@ -74,7 +74,7 @@ Result<void> check_time_is_unambiguous(BackupReader& reader, const BackupMoment&
   if (!moment.time_ms) return {};
   const BackupCatalog& files = reader.files();
   Index start = 0;
-  for (const BackupManifest& each : files.all_manifests()) {
+  for (const BackupManifest& each : starting_points(files)) {
     if (moment.includes(each.index, each.time_ms)) start = std::max(start, each.index);
   }
   TimeOrder order(*moment.time_ms);

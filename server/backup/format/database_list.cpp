@@ -7,7 +7,10 @@ namespace {
 
 void note_living(BackedUpDatabases& databases, const DatabaseInfo& info, Index index) {
   if (!info.name.empty())
-    databases[info.id] = {.name = info.name, .created_ms = info.created_ms, .last_index = index};
+    databases[info.id] = {.name = info.name,
+                          .created_ms = info.created_ms,
+                          .last_index = index,
+                          .is_volume = info.is_volume};
 }
 
 }  // namespace
@@ -41,6 +44,8 @@ Result<BackedUpDatabases> list_backed_up_databases(BackupReader& reader, Index f
                                    .created_ms = record->info.created_ms};
     else if (record == nullptr && known != databases.end() && has_existed)
       known->second.last_index = entry.index - 1;
+    if (record != nullptr && databases.contains(entry.database))
+      databases[entry.database].is_volume |= record->info.is_volume;
     return true;
   };
   if (auto read = reader.read(logs, catalog.position().index, take); !read) return fail(read);

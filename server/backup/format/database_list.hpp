@@ -16,6 +16,7 @@ struct BackedUpDatabase {
   std::int64_t created_ms = 0;
   // For a deleted one: the last index at which it is known to have existed.
   std::optional<Index> last_index = {};
+  bool is_volume = false;
 };
 
 using BackedUpDatabases = std::map<DatabaseId, BackedUpDatabase>;

@@ -9,17 +9,6 @@
 #include "server/backup/format/clock_check.hpp"
 
 namespace quorate {
-namespace {
-
-// The batches of several databases may overlap without end, so no file waits for all to finish.
-Result<bool> may_close_file(const Entry& entry) {
-  if (entry.kind != EntryKind::batch || entry.database != kMainDatabase) return true;
-  const auto batch = decode_batch(*entry.payload);
-  if (!batch) return fail(batch);
-  return batch->is_last;
-}
-
-}  // namespace
 
 Result<std::int64_t> time_ms_of(const Entry& entry) {
   if (entry.kind == EntryKind::catalog) {
@@ -39,26 +28,13 @@ Result<std::int64_t> time_ms_of(const Entry& entry) {
 }
 
 void LogCutter::begin_at(Index end, const Digest& digest) {
-  if (end != closed_end_ || confirmed_ != digest) confirmed_.reset();
   end_ = closed_end_ = end;
   place_ = 0;
-  content_.begin_at(digest);
+  content_.begin_at(end, digest);
 }
 
 Result<void> LogCutter::cut(const Target& target, const Write& write) {
   if (target.index <= end_) return {};
-  // The history is compared at the end, so a rehearsal goes there before anything is written.
-  if (!confirmed_) {
-    LogCutter rehearsal;
-    rehearsal.begin_at(end_, content_.digest().value_or(Digest()));
-    if (auto read = rehearsal.rehearse(target); !read) return read;
-    if (rehearsal.closed_end_ == closed_end_) return {};
-    confirmed_ = content_.digest();
-  }
-  return read(target, write);
-}
-
-Result<void> LogCutter::read(const Target& target, const Write& write) {
   Pending pending;
   std::int64_t previous_ms = 0;
   const auto take = [&](Entry entry) -> Result<void> {
@@ -73,21 +49,20 @@ Result<void> LogCutter::read(const Target& target, const Write& write) {
     while (pending.bytes >= kBackupFileBytes) {
       if (auto written = write_file(pending, target, false, write); !written) return written;
     }
-    const Result<bool> is_whole = may_close_file(entry);
-    if (!is_whole) return fail(is_whole);
+    const bool is_whole = !is_unfinished_part(entry);
     pending.bytes += entry.bytes();
     pending.entries.push_back(std::move(entry));
-    if (*is_whole) pending.whole = pending.entries.size();
+    if (is_whole) pending.whole = pending.entries.size();
     return {};
   };
   LogOffset place = place_;
   if (auto read = read_decided(target.log_directory, end_, target.index, place, take); !read)
     return read;
-  // The rest of a transaction in several entries follows. It changes nothing before its end.
+  // The rest of a transaction in several entries follows soon, unless it has been given up.
+  if (std::exchange(former_target_, target.index) == target.index)
+    pending.whole = pending.entries.size();
   if (pending.whole != 0) {
     if (auto written = write_file(pending, target, true, write); !written) return written;
-  } else if (content_.digest().value_or(target.digest) != target.digest) {
-    return fail(ErrorCode::identity_mismatch, "The cluster has another history than the backup.");
   }
   if (pending.entries.empty()) place_ = place;
   return {};
@@ -109,26 +84,22 @@ Result<void> LogCutter::write_file(Pending& pending, const Target& target, bool 
     if (!time_ms) return fail(time_ms);
     latest_ms = std::max(latest_ms, *time_ms);
     if (auto taken = content_.take(entry); !taken) return taken;
+    if (target.is_sound && !content_.arrive_at(target.applied, target.digest))
+      mismatch_ = entry.index;
   }
   if (latest_ms != 0) time_ms_ = latest_ms;
-  was_replaced_ |= content_.take_replacement();
-  if (is_last && !content_.arrive_at(target.digest))
-    return fail(ErrorCode::identity_mismatch, "The cluster has another history than the backup.");
   // Only the last file has everything up to now.
   const BackupLog log{
       .first = end_ + 1,
       .last = entries.back().index,
       .time_ms = is_last ? std::max(target.now_ms, latest_ms) : time_ms_,
-      .digest = is_whole ? content_.digest() : std::nullopt,
+      .digest = is_last    ? content_.digest().value_or(kUnknownDigest)
+                : is_whole ? content_.digest()
+                           : std::nullopt,
       .changes_catalog = std::ranges::count(entries, EntryKind::catalog, &Entry::kind) != 0};
-  if (write) {
-    if (auto written = write(log, std::move(entries)); !written) return written;
-  }
+  if (auto written = write(log, std::move(entries)); !written) return written;
   end_ = log.last;
-  if (log.digest) {
-    closed_end_ = end_;
-    confirmed_ = log.digest;
-  }
+  if (log.digest) closed_end_ = end_;
   return {};
 }
 

@@ -1,7 +1,7 @@
-// Cuts what a node's log has decided into files of bounded size for a backup. A file ends between
-// two transactions of `main` if it can, or with any entry of another database. Otherwise, and where
-// the digest of `main` is not known, it is open: a backup can neither end nor be continued there.
-// A batch may thus span closed files; UnfinishedWrites knows where it begins. Blocks.
+// Cuts what a node's log has decided into files of bounded size for a backup. A file does not end
+// with an unfinished part of a batch if it can help it. Otherwise, and where the digest of `main`
+// is not known yet, it is open: a backup can neither end nor be continued there. A batch may thus
+// span closed files; UnfinishedWrites knows where it begins. Blocks.
 #pragma once
 
 #include <functional>
@@ -21,11 +21,14 @@ inline constexpr std::size_t kBackupFileBytes = 16UL * 1024 * 1024;
 
 class LogCutter {
  public:
-  // What a node has applied.
+  // What a node knows to be committed.
   struct Target {
     std::string log_directory;
     Index index = 0;
+    // How far its `main` is, with which digest. Neither is certain unless the node is sound.
+    Index applied = 0;
     Digest digest;
+    bool is_sound = false;
     // The last file gets this time, or that of its latest entry if that is later.
     std::int64_t now_ms = 0;
   };
@@ -33,18 +36,17 @@ class LogCutter {
 
   // Continues a backup that ends here.
   void begin_at(Index end, const Digest& digest);
-  // Passes the files up to the target to `write`, but none unless the log continues the backup's
-  // history. Errors: identity_mismatch (it does not), and those of read_decided() and `write`.
+  // Passes the files up to the target to `write`. Errors: those of read_decided() and `write`.
   // After node_unavailable it can be called again; other errors need begin_at().
   Result<void> cut(const Target& target, const Write& write);
-  // The same without files, to see whether the log continues the history.
-  Result<void> rehearse(const Target& target) { return read(target, {}); }
 
   // The last entry that was written, and the last one that can be restored.
   Index end() const { return end_; }
   Index closed_end() const { return closed_end_; }
   // Returns whether the content was replaced since the last call.
-  bool take_replacement() { return std::exchange(was_replaced_, false); }
+  bool take_replacement() { return content_.take_replacement(); }
+  // Returns the entry since the last call at which the node had another digest; 0 if none.
+  Index take_mismatch() { return std::exchange(mismatch_, 0); }
 
  private:
   // Entries that are read and not written yet.
@@ -55,7 +57,6 @@ class LogCutter {
     std::size_t whole = 0;
   };
 
-  Result<void> read(const Target& target, const Write& write);
   Result<void> write_file(Pending& pending, const Target& target, bool is_last, const Write& write);
 
   Index end_ = 0;
@@ -65,9 +66,8 @@ class LogCutter {
   ContentChain content_;
   // The latest time of an entry that was written.
   std::int64_t time_ms_ = 0;
-  bool was_replaced_ = false;
-  // The digest at `closed_end_`, if the node's log is known to continue from there.
-  std::optional<Digest> confirmed_;
+  Index mismatch_ = 0;
+  Index former_target_ = 0;
 };
 
 // Returns the leader's clock in an entry that changes a database or the catalog, else 0. Error:

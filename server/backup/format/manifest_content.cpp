@@ -9,6 +9,12 @@ constexpr std::uint8_t kManifestVersion = 1;
 
 }  // namespace
 
+std::map<DatabaseId, DatabaseRecord> all_databases(const Catalog& catalog) {
+  std::map<DatabaseId, DatabaseRecord> all = catalog.records();
+  all[kMainDatabase].info.name = kMainName;
+  return all;
+}
+
 std::string encode(const ManifestContent& content) {
   Encoder out;
   out.put(kManifestVersion);

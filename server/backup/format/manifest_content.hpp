@@ -12,11 +12,14 @@ namespace quorate {
 
 using SnapshotsByDatabase = std::map<DatabaseId, BackupSnapshot>;
 
+// Returns the catalog's records, and one for `main`.
+std::map<DatabaseId, DatabaseRecord> all_databases(const Catalog& catalog);
+
 struct ManifestContent {
   // Its position is between BackupManifest::log_after and BackupManifest::index.
   Catalog catalog = Catalog();
   // Each is at DatabaseRecord::last or later, up to BackupManifest::index. A database that is
-  // deleted by that index may have none.
+  // deleted by that index may have none. In a partial manifest, some have no parts.
   SnapshotsByDatabase snapshots = {};
 };
 

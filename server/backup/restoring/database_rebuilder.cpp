@@ -1,14 +1,11 @@
 #include "server/backup/restoring/database_rebuilder.hpp"
 
 #include <algorithm>
-#include <fstream>
 #include <ranges>
 #include <utility>
 
 #include "core/catalog/database_meta.hpp"
 #include "core/storage/file.hpp"
-#include "core/storage/snapshot_files.hpp"
-#include "engines/registry.hpp"
 #include "server/backup/format/backup_point.hpp"
 #include "server/backup/restoring/database_replay.hpp"
 #include "server/cluster/database_files.hpp"
@@ -23,9 +20,20 @@ constexpr const char* kRebuiltEngine = "sqlite";
 std::vector<BackupSnapshot> main_snapshots_for(const BackupCatalog& files, Index index) {
   std::vector<BackupSnapshot> usable;
   for (const BackupSnapshot& each : std::views::reverse(files.snapshots)) {
-    if (each.index <= index && files.reach_from(each.index) >= index) usable.push_back(each);
+    if (each.parts != 0 && each.index <= index && files.reach_from(each.index) >= index)
+      usable.push_back(each);
   }
   return usable;
+}
+
+// Returns the digest that this snapshot of `main` has at the index, if a name tells it.
+std::optional<Digest> digest_at(const BackupCatalog& files, const BackupSnapshot& from,
+                                Index index) {
+  if (from.index == index) return from.digest;
+  for (const BackupLog& log : files.logs) {
+    if (log.last == index && log.digest && log.digest != kUnknownDigest) return log.digest;
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -51,10 +59,12 @@ Result<void> DatabaseRebuilder::rebuild(const std::vector<DatabaseRecord>& datab
     if (pass < manifests.size()) {
       if (auto added = add_starts(manifests[pass], lacking, starts); !added) return added;
     }
-    if (pass < mains.size() && lacking.contains(kMainDatabase)) {
-      starts[kMainDatabase] = {.record = lacking.at(kMainDatabase),
-                               .snapshot = mains[pass],
-                               .log_after = mains[pass].index};
+    if (pass < mains.size() && lacking.contains(mains[pass].database)) {
+      const BackupSnapshot& snapshot = mains[pass];
+      starts[snapshot.database] = {.record = lacking.at(snapshot.database),
+                                   .snapshot = snapshot,
+                                   .log_after = snapshot.index,
+                                   .digest = digest_at(reader_.files(), snapshot, index_)};
     }
     EntrySpool spool(directory_of(node_.database));
     if (auto spooled = spool_log(starts, spool); !spooled) return spooled;
@@ -63,6 +73,7 @@ Result<void> DatabaseRebuilder::rebuild(const std::vector<DatabaseRecord>& datab
       if (!rebuilt && !is_lost(rebuilt.error())) return rebuilt;
       if (rebuilt) lacking.erase(id);
       if (!rebuilt) failures.emplace(id, rebuilt.error().message);
+      if (!rebuilt) reader_.losses().databases.insert(id);
       if (!rebuilt && damage_.empty()) damage_ = rebuilt.error().message;
       if (rebuilt && keeps_files_) continue;
       if (auto removed = remove(id); !removed) return removed;
@@ -80,18 +91,18 @@ Result<void> DatabaseRebuilder::rebuild(const std::vector<DatabaseRecord>& datab
 Result<void> DatabaseRebuilder::add_starts(const BackupManifest& manifest,
                                            const std::map<DatabaseId, DatabaseRecord>& lacking,
                                            Starts& starts) {
-  if (lacking.size() == lacking.count(kMainDatabase)) return {};
-  const Result<ManifestContent> content = reader_.read(manifest);
+  Result<ManifestContent> content = reader_.read(manifest);
   if (!content && !is_lost(content.error())) return fail(content);
   if (!content) {
     if (damage_.empty()) damage_ = content.error().message;
     return {};
   }
+  // No manifest has a snapshot of `main`, which does not mean that it is empty.
+  content->snapshots[kMainDatabase] = {};
   for (const auto& [id, record] : lacking) {
-    if (id == kMainDatabase) continue;
     Start start{.record = record, .log_after = std::max(manifest.log_after, record.created.index)};
     if (const auto found = content->snapshots.find(id); found != content->snapshots.end()) {
-      if (lost_.contains(name_of_part(found->second, 1))) continue;
+      if (found->second.parts == 0 || lost_.contains(name_of_part(found->second, 1))) continue;
       start.snapshot = found->second;
     }
     starts.emplace(id, std::move(start));
@@ -127,21 +138,10 @@ Result<void> DatabaseRebuilder::spool_log(const Starts& starts, EntrySpool& spoo
 Result<void> DatabaseRebuilder::rebuild(const Start& start, EntrySpool& spool,
                                         const OnRebuilt& on_rebuilt) {
   const DatabaseId id = start.record.info.id;
-  Result<OpenedDatabase> database = open(id);
+  Result<OpenedDatabase> database = open_at(start);
+  if (!database && start.snapshot && is_lost(database.error()))
+    lost_.insert(name_of_part(*start.snapshot, 1));
   if (!database) return fail(database);
-  ReplicatedEngine& engine = *database->engine;
-  // A snapshot replaces all but the node's name and role.
-  const std::string& timeline = reader_.files().cluster_id;
-  const ClusterMeta own =
-      id == kMainDatabase
-          ? ClusterMeta{.cluster_id = timeline, .node_id = node_.id, .role = "master"}
-          : first_meta(timeline, node_.id, start.record);
-  if (auto written = engine.write_meta(own); !written) return written;
-  if (start.snapshot) {
-    Result<void> put = put_snapshot(*start.snapshot, engine);
-    if (!put && is_lost(put.error())) lost_.insert(name_of_part(*start.snapshot, 1));
-    if (!put) return put;
-  }
   {
     DatabaseReplay replay(*database, id);
     const auto take = [&](std::span<const Entry> entries) -> Result<void> {
@@ -157,49 +157,58 @@ Result<void> DatabaseRebuilder::rebuild(const Start& start, EntrySpool& spool,
     };
     if (auto drained = spool.drain(id, take); !drained) return drained;
   }
-  return on_rebuilt(id, engine);
+  if (start.digest && start.digest != database->engine->get_digest()) {
+    return fail(ErrorCode::corrupt,
+                "What was restored differs from what the cluster had at index " +
+                    std::to_string(index_) + ".");
+  }
+  is_confirmed_ |= start.digest.has_value();
+  return on_rebuilt(id, *database->engine);
 }
 
-Result<void> DatabaseRebuilder::put_snapshot(const BackupSnapshot& snapshot,
-                                             ReplicatedEngine& engine) {
+Result<OpenedDatabase> DatabaseRebuilder::open_at(const Start& start) {
   const std::filesystem::path path = node_.database + ".download";
-  // The last download may have become a database's own file.
+  if (start.snapshot) {
+    if (auto read = download(*start.snapshot, path); !read) return fail(read);
+  }
+  Result<OpenedDatabase> database = store_->open(start.record.info.id);
+  if (!database) return database;
+  ReplicatedEngine& engine = *database->engine;
+  // A snapshot replaces all but the node's name and role.
+  Result<void> done =
+      engine.write_meta(first_meta(reader_.files().cluster_id, node_.id, start.record));
+  if (done && start.snapshot) done = engine.restore(path);
+  // It may have become the database's own file.
   std::error_code ignored;
   std::filesystem::remove(path, ignored);
-  {
-    auto file = system_disk().open(path, Disk::Access::start_over);
-    if (!file) return fail(file);
-    std::uint64_t size = 0;
-    for (std::uint64_t part = 1; part <= snapshot.parts; ++part) {
-      const Result<std::string> bytes = reader_.read(name_of_part(snapshot, part));
-      if (!bytes) return fail(bytes);
-      if (auto room = check_room_to_restore(directory_of(path), bytes->size()); !room) return room;
-      if (auto written = (*file)->write(size, *bytes); !written) return written;
-      size += bytes->size();
-    }
-    if (auto synced = (*file)->sync(); !synced) return synced;
-  }
-  Result<void> restored = engine.restore(path);
-  std::filesystem::remove(path, ignored);
-  if (!restored || engine.get_digest() == snapshot.digest) return restored;
+  if (!done) return fail(done);
+  if (!start.snapshot || engine.get_digest() == start.snapshot->digest) return database;
   return fail(ErrorCode::corrupt,
-              "The file " + name_of_part(snapshot, 1) + " belongs to another snapshot.");
-}
-
-Result<OpenedDatabase> DatabaseRebuilder::open(DatabaseId id) {
-  if (id != kMainDatabase) return store_->open(id);
-  auto engine = open_engine(kRebuiltEngine, {.uri = node_.database});
-  if (!engine) return fail(engine);
-  return OpenedDatabase{.engine = std::move(*engine),
-                        .snapshots = open_snapshot_files(node_.database)};
+              "The file " + name_of_part(*start.snapshot, 1) + " belongs to another snapshot.");
 }
 
 Result<void> DatabaseRebuilder::remove(DatabaseId id) {
-  if (id != kMainDatabase) return store_->remove(id);
   for (const char* suffix : kDatabaseSuffixes) {
-    if (auto removed = system_disk().remove(node_.database + suffix); !removed) return removed;
+    if (auto removed = system_disk().remove(with_suffix(database_path_of(node_, id), suffix));
+        !removed)
+      return removed;
   }
-  return {};
+  return store_->remove(id);
+}
+
+Result<void> DatabaseRebuilder::download(const BackupSnapshot& snapshot,
+                                         const std::filesystem::path& path) {
+  auto file = system_disk().open(path, Disk::Access::start_over);
+  if (!file) return fail(file);
+  std::uint64_t size = 0;
+  for (std::uint64_t part = 1; part <= snapshot.parts; ++part) {
+    const Result<std::string> bytes = reader_.read(name_of_part(snapshot, part));
+    if (!bytes) return fail(bytes);
+    if (auto room = check_room_to_restore(directory_of(path), bytes->size()); !room) return room;
+    if (auto written = (*file)->write(size, *bytes); !written) return written;
+    size += bytes->size();
+  }
+  return (*file)->sync();
 }
 
 }  // namespace quorate

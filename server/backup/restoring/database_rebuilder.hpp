@@ -27,10 +27,12 @@ class DatabaseRebuilder {
   // `keeps_files` is set.
   DatabaseRebuilder(BackupReader& reader, Index index, NodeConfig node, bool keeps_files);
 
-  // `main` is a record with the id kMainDatabase. Errors: corrupt or not_found (files of the backup
+  // Errors: corrupt or not_found (files of the backup
   // are lost), io_error, disk_full, shutting_down, and those of `on_rebuilt`.
   Result<void> rebuild(const std::vector<DatabaseRecord>& databases, const OnRebuilt& on_rebuilt);
 
+  // Whether a digest in the backup has confirmed what was rebuilt.
+  bool is_confirmed() const { return is_confirmed_; }
   // What is wrong with a snapshot that had to be passed over; usually empty.
   const std::string& damage() const { return damage_; }
 
@@ -40,6 +42,8 @@ class DatabaseRebuilder {
     DatabaseRecord record;
     std::optional<BackupSnapshot> snapshot = {};
     Index log_after = 0;
+    // What it must lead to, if the backup tells.
+    std::optional<Digest> digest = {};
   };
   using Starts = std::map<DatabaseId, Start>;
 
@@ -47,8 +51,8 @@ class DatabaseRebuilder {
                           const std::map<DatabaseId, DatabaseRecord>& lacking, Starts& starts);
   Result<void> spool_log(const Starts& starts, EntrySpool& spool);
   Result<void> rebuild(const Start& start, EntrySpool& spool, const OnRebuilt& on_rebuilt);
-  Result<void> put_snapshot(const BackupSnapshot& snapshot, ReplicatedEngine& engine);
-  Result<OpenedDatabase> open(DatabaseId id);
+  Result<void> download(const BackupSnapshot& snapshot, const std::filesystem::path& path);
+  Result<OpenedDatabase> open_at(const Start& start);
   Result<void> remove(DatabaseId id);
 
   BackupReader& reader_;
@@ -56,6 +60,7 @@ class DatabaseRebuilder {
   const NodeConfig node_;
   const bool keeps_files_;
   const std::shared_ptr<DatabaseStore> store_;
+  bool is_confirmed_ = false;
   std::string damage_;
   // The first parts of snapshots that cannot be read. Many manifests may name the same.
   std::set<std::string> lost_;

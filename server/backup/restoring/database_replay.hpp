@@ -24,7 +24,6 @@ class DatabaseReplay {
 
  private:
   Result<void> write(const Entry& entry);
-  Result<void> replace(const Entry& entry, const RestoreEnd& end);
 
   OpenedDatabase& database_;
   const DatabaseId id_;

@@ -9,7 +9,7 @@
 #include "core/storage/backed_up.hpp"
 #include "core/util/unix_time.hpp"
 #include "core/util/waiting.hpp"
-#include "server/backup/restoring/database_restore.hpp"
+#include "server/backup/restoring/backup_restore.hpp"
 
 namespace quorate {
 namespace {
@@ -52,12 +52,12 @@ Result<BackupCatalog> read_own_timeline(BackupStore& store, const ClusterStatus&
   return std::move(all->front());
 }
 
-class PastCopy {
+class PastReading {
  public:
-  PastCopy(Cluster& cluster, BackupStore& store, const PastDatabase& wanted)
+  PastReading(Cluster& cluster, BackupStore& store, const PastDatabase& wanted)
       : cluster_(cluster), store_(store), wanted_(wanted) {}
 
-  Result<void> run(std::chrono::milliseconds every, const std::filesystem::path& target) {
+  Result<void> run(std::chrono::milliseconds every, const BackupWork& work) {
     const Result<Index> needed = find_needed_index();
     if (!needed) return fail(needed);
     Result<BackupPoint> point = look();
@@ -74,18 +74,18 @@ class PastCopy {
                       std::to_string(point->index) +
                       ", before the one that the leader writes. Send the request to the leader.");
     }
-    BackupReader reader(store_, files_);
-    const Result<RestoredNode> copied = export_database(reader, *point, wanted_.name, target);
-    return copied ? Result<void>() : fail(copied);
+    return work(store_, files_, *point);
   }
 
  private:
   // Returns an index at which the log has everything that belongs to the moment.
   Result<Index> find_needed_index() {
     const BackupMoment& moment = wanted_.moment;
+    std::string field = moment.option;
+    std::erase(field, ':');
     if (moment.time_ms && *moment.time_ms > unix_ms() + kNearFutureMs) {
       return fail(ErrorCode::malformed_request,
-                  "\"at\" is in the future. The server's time is " + time_text(unix_ms()) + ".");
+                  field + " is in the future. The server's time is " + time_text(unix_ms()) + ".");
     }
     if (moment.time_ms)
       std::this_thread::sleep_for(std::chrono::milliseconds(*moment.time_ms + 1 - unix_ms()));
@@ -94,7 +94,7 @@ class PastCopy {
     status_ = std::move(*status);
     if (!moment.index || *moment.index <= status_.commit_index)
       return moment.index.value_or(status_.commit_index);
-    return fail(ErrorCode::malformed_request, "\"at\" is in the future. The log ends at index " +
+    return fail(ErrorCode::malformed_request, field + " is in the future. The log ends at index " +
                                                   std::to_string(status_.commit_index) + ".");
   }
 
@@ -103,10 +103,15 @@ class PastCopy {
     if (!files) return fail(files);
     files_ = std::move(*files);
     BackupReader reader(store_, files_);
-    return find_point(reader, wanted_.moment, wanted_.name == kMainName);
+    return find_point(reader, wanted_.moment);
   }
 
-  bool has_backed_up(Index index) const { return status_.backup && status_.backup->index >= index; }
+  bool has_backed_up(Index index) const {
+    if (!status_.backup) return false;
+    const BackupReport& backup = *status_.backup;
+    return backup.index >= index || (backup.log_index >= index &&
+                                     std::ranges::count(backup.unrestorable, wanted_.name) == 0);
+  }
 
   Result<void> wait_for(Index needed, std::chrono::milliseconds every) {
     const auto deadline =
@@ -123,7 +128,7 @@ class PastCopy {
   }
 
   std::unexpected<Error> too_recent() const {
-    std::string why = "The leader keeps no backup. Give --backup-to to all nodes.";
+    std::string why = "The leader keeps no backup. Run `quorate config set backup-to DIR`.";
     if (status_.backup && status_.backup->failure.empty())
       why = "Retry after its next round, or send the request to the leader.";
     else if (status_.backup)
@@ -140,9 +145,9 @@ class PastCopy {
 
 }  // namespace
 
-Result<void> copy_past_database(Cluster& cluster, const BackupOptions& options,
-                                const PastDatabase& wanted, const std::filesystem::path& target,
-                                const std::function<bool()>& is_cancelled) {
+Result<void> read_own_backup(Cluster& cluster, const BackupOptions& options,
+                             const PastDatabase& wanted, const std::function<bool()>& is_cancelled,
+                             const BackupWork& work) {
   const auto opened = BackupStore::open(options.to, options.key_file);
   if (!opened) return fail(ErrorCode::io_error, opened.error().message);
   BackupStore& store = **opened;
@@ -150,7 +155,18 @@ Result<void> copy_past_database(Cluster& cluster, const BackupOptions& options,
     while (!stop.stop_requested() && !is_cancelled()) sleep_unless_stopped(stop, kPastLookTime);
     store.is_cancelled = true;
   });
-  return PastCopy(cluster, store, wanted).run(options.every, target);
+  return PastReading(cluster, store, wanted).run(options.every, work);
+}
+
+Result<void> copy_past_database(Cluster& cluster, const BackupOptions& options,
+                                const PastDatabase& wanted, const std::filesystem::path& target,
+                                const std::function<bool()>& is_cancelled) {
+  const auto copy = [&](BackupStore& store, const BackupCatalog& files, const BackupPoint& point) {
+    BackupReader reader(store, files);
+    const Result<RestoredNode> copied = export_database(reader, point, wanted.name, target);
+    return copied ? Result<void>() : fail(copied);
+  };
+  return read_own_backup(cluster, options, wanted, is_cancelled, copy);
 }
 
 }  // namespace quorate

@@ -33,6 +33,7 @@ constexpr std::uintmax_t kCheckLeavesBytes = 512UL * 1024 * 1024;
 constexpr std::chrono::milliseconds kSpaceLookTime{20};
 constexpr int kCheckNiceness = 10;
 constexpr const char* kCheckOutput = "output";
+constexpr std::string_view kLossWord = "lost ";
 
 // Several servers may share --backup-check-dir.
 fs::path check_directory_of(const BackupOptions& options, const std::string& database) {
@@ -56,6 +57,7 @@ void RestoreCheck::start_if_due(const std::string& cluster_id, std::int64_t pass
       now_ms - passed_ms < options_.check_every.count())
     return;
   began_ms_ = now_ms;
+  losses_ = {};
   if (auto spawned = spawn(cluster_id); !spawned) result_ = fail(spawned);
 }
 
@@ -108,13 +110,18 @@ std::optional<Result<Index>> RestoreCheck::take_result() {
 }
 
 // The child prints "index N was restored", and its complaints after "quorate: ".
-Result<Index> RestoreCheck::result_of(int status) const {
+Result<Index> RestoreCheck::result_of(int status) {
   constexpr std::string_view kComplaint = "quorate: ";
   std::ifstream output(directory_ / kCheckOutput);
   std::string complaint;
   Index index = 0;
   for (std::string line, word; std::getline(output, line);) {
     if (line.starts_with("index ")) std::istringstream(line) >> word >> index;
+    if (line.starts_with(kLossWord)) {
+      const std::optional<DatabaseId> id = parse_database_id(line.substr(kLossWord.size()));
+      if (id) losses_.databases.insert(*id);
+      losses_.has_log |= !id;
+    }
     if (line.starts_with(kComplaint) && complaint.empty())
       complaint = line.substr(kComplaint.size());
   }
@@ -131,6 +138,13 @@ void RestoreCheck::stop() {
   }
   std::error_code ignored;
   fs::remove_all(directory_, ignored);
+}
+
+void print_restore_losses(const RestoreLosses& losses) {
+  for (const DatabaseId id : losses.databases)
+    std::cout << kLossWord << database_id_text(id) << "\n";
+  if (losses.has_log) std::cout << kLossWord << "log\n";
+  std::cout.flush();
 }
 
 std::jthread run_as_restore_check(const fs::path& directory) {

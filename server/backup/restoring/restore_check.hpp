@@ -12,8 +12,7 @@
 #include <thread>
 
 #include "config/serve_config.hpp"
-#include "core/consensus/types.hpp"
-#include "core/util/error.hpp"
+#include "server/backup/format/backup_reader.hpp"
 
 namespace quorate {
 
@@ -29,12 +28,13 @@ class RestoreCheck {
   void start_if_due(const std::string& cluster_id, std::int64_t passed_ms);
   // Returns the index that a check has restored, or why it has failed, once it has ended.
   std::optional<Result<Index>> take_result();
+  const RestoreLosses& losses() const { return losses_; }
   // Ends a check that is under way, without a result.
   void stop();
 
  private:
   Result<void> spawn(const std::string& cluster_id);
-  Result<Index> result_of(int status) const;
+  Result<Index> result_of(int status);
 
   const BackupOptions options_;
   const std::filesystem::path directory_;
@@ -43,10 +43,13 @@ class RestoreCheck {
   std::int64_t began_ms_ = 0;
   std::int64_t not_before_ms_;
   std::optional<Result<Index>> result_;
+  RestoreLosses losses_;
 };
 
 // For the child: gives way to the server, and ends with it. For as long as the returned thread
 // runs, the process also ends before it fills the disk of `directory`.
 std::jthread run_as_restore_check(const std::filesystem::path& directory);
+// For the child: tells the server what needs new snapshots.
+void print_restore_losses(const RestoreLosses& losses);
 
 }  // namespace quorate

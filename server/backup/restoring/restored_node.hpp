@@ -3,25 +3,24 @@
 
 #include <cstddef>
 #include <filesystem>
-#include <optional>
 #include <string>
 
+#include "core/catalog/catalog.hpp"
 #include "core/cluster/cluster_config.hpp"
-#include "core/consensus/types.hpp"
-#include "core/util/digest.hpp"
-#include "core/util/error.hpp"
+#include "core/storage/replicated_engine.hpp"
 
 namespace quorate {
 
 struct RestoredNode {
   // The last entry of the former cluster that it has.
   Index index = 0;
-  // The digest of `main`, if that was restored and the backup knows it.
-  std::optional<Digest> digest = {};
+  // `main` was restored, and has the digest that the cluster had.
+  bool is_confirmed = false;
+  // Of the new cluster; empty if only a plain file was made.
   std::string cluster_id = {};
   // The moment came after the last that was written, as far as the backup knows.
   bool is_after_end = false;
-  // What is wrong with a later snapshot that had to be passed over; usually empty.
+  // Which files had to be passed over, and what stood in for them; usually empty.
   std::string damage = {};
   // How many databases besides `main` were restored.
   std::size_t further_databases = 0;
@@ -30,8 +29,24 @@ struct RestoredNode {
 // Returns the node that a restore makes in a directory of its own.
 NodeConfig restored_node_in(const std::filesystem::path& directory);
 
-// Gives the node's `main` an empty log, as the only node of a new cluster. Blocks. Errors:
-// io_error, disk_full, corrupt.
-Result<void> begin_restored_cluster(const NodeConfig& node, const std::string& cluster_id);
+// Makes rebuilt databases those of a new cluster, with the accounts and settings of the former one.
+// Blocks. Errors: io_error, disk_full, corrupt.
+class RestoredCluster {
+ public:
+  // The catalog is the former cluster's, at the restored index.
+  explicit RestoredCluster(Catalog catalog);
+
+  const std::string& id() const { return id_; }
+  // Returns the databases that the cluster needs, `main` too.
+  std::vector<DatabaseRecord> databases() const;
+  // Each of those comes here, and is closed before begin().
+  Result<void> adopt(DatabaseId id, ReplicatedEngine& engine);
+  // Writes the catalog, and an empty log that continues after the index.
+  Result<void> begin(const NodeConfig& node, Index index);
+
+ private:
+  const std::string id_;
+  Catalog catalog_;
+};
 
 }  // namespace quorate

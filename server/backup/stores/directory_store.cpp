@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <cerrno>
 #include <fstream>
-#include <iterator>
 
 #include "core/storage/disk.hpp"
 #include "core/storage/durable_directories.hpp"
@@ -52,7 +51,11 @@ Result<std::string> DirectoryStore::get(const std::string& name) {
   if (!file && errno != ENOENT) return file_error("read", directory_ / name);
   if (!file)
     return fail(ErrorCode::not_found, "There is no file " + (directory_ / name).string() + ".");
-  std::string bytes(std::istreambuf_iterator<char>(file), {});
+  std::string bytes;
+  std::error_code unknown;
+  if (const auto size = fs::file_size(directory_ / name, unknown); !unknown) bytes.reserve(size);
+  for (std::string chunk(64UL * 1024, '\0'); file; bytes.append(chunk, 0, file.gcount()))
+    file.read(chunk.data(), std::ssize(chunk));
   if (!file.bad()) return bytes;
   return fail(ErrorCode::io_error, "cannot read " + (directory_ / name).string());
 }

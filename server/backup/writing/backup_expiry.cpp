@@ -1,7 +1,9 @@
 #include "server/backup/writing/backup_expiry.hpp"
 
-#include <string>
-#include <vector>
+#include <algorithm>
+#include <set>
+
+#include "server/backup/format/manifest_content.hpp"
 
 namespace quorate {
 namespace {
@@ -11,12 +13,40 @@ constexpr std::chrono::milliseconds kStrayTime = std::chrono::hours(24);
 
 }  // namespace
 
+std::vector<std::string> paths_of_parts(const BackupCatalog& files,
+                                        const BackupSnapshot& snapshot) {
+  std::vector<std::string> paths;
+  for (std::uint64_t part = 1; part <= snapshot.parts; ++part)
+    paths.push_back(files.path_of(name_of_part(snapshot, part)));
+  return paths;
+}
+
+// A manifest has only snapshots of the one before it, and newer ones. So a part that is not newer
+// than the oldest manifest, and is not in it, is in none.
+Result<std::vector<std::string>> find_expired_parts(BackupStore& store, const BackupCatalog& files,
+                                                    std::vector<std::string> paths) {
+  if (files.manifests.empty()) return std::vector<std::string>();
+  const BackupManifest& oldest = files.manifests.front();
+  const Result<ManifestContent> content = read_manifest(store, files, oldest);
+  if (!content && is_lost(content.error())) return std::vector<std::string>();
+  if (!content) return fail(content);
+  std::set<std::string> needed;
+  for (const auto& [id, snapshot] : content->snapshots) {
+    for (std::string& path : paths_of_parts(files, snapshot)) needed.insert(std::move(path));
+  }
+  std::erase_if(paths, [&](const std::string& path) {
+    const auto time_ms =
+        time_of_database_part(std::string_view(path).substr(files.cluster_id.size() + 1));
+    return !time_ms || *time_ms > oldest.time_ms || needed.contains(path);
+  });
+  return paths;
+}
+
 Result<void> remove_snapshot(BackupStore& store, const BackupCatalog& catalog,
                              const BackupSnapshot& snapshot) {
   // Without this file, the others do not count.
   if (auto removed = store.remove(catalog.path_of(name_of(snapshot))); !removed) return removed;
-  for (std::uint64_t part = 1; part <= snapshot.parts; ++part) {
-    const std::string name = catalog.path_of(name_of_part(snapshot, part));
+  for (const std::string& name : paths_of_parts(catalog, snapshot)) {
     if (auto removed = store.remove(name); !removed) return removed;
   }
   return {};
@@ -27,10 +57,31 @@ Result<void> remove_expired_files(BackupStore& store, BackupCatalog& catalog,
   std::vector<BackupSnapshot>& snapshots = catalog.snapshots;
   std::vector<BackupManifest>& manifests = catalog.manifests;
   const auto is_old = [&](const auto& file) { return now_ms - file.time_ms > keep.count(); };
-  // Until then, the other databases are restored from the log after an earlier snapshot.
-  const bool has_old_manifest = !manifests.empty() && is_old(manifests.front());
-  while (snapshots.size() > 1 && is_old(snapshots[1]) &&
-         (snapshots[0].has_databases || !snapshots[1].has_databases || has_old_manifest)) {
+  // Only the next complete file takes the place of an earlier one.
+  const auto has_old_snapshot = [&] {
+    const auto next = std::find_if(snapshots.begin() + 1, snapshots.end(),
+                                   [](const BackupSnapshot& each) { return each.parts != 0; });
+    return next != snapshots.end() && is_old(*next);
+  };
+  // The time of a manifest never goes back, so it may be that of a clock that was ahead.
+  const auto has_old_manifest = [&](std::ptrdiff_t from) {
+    const auto next = std::ranges::find(manifests.begin() + from, manifests.end(), false,
+                                        &BackupManifest::is_partial);
+    return next != manifests.end() &&
+           (is_old(*next) ||
+            (!snapshots.empty() && is_old(snapshots[0]) && next->index < snapshots[0].index));
+  };
+  // The last point at which all databases restore needs its snapshot of `main` too.
+  const auto is_of_last_complete_point = [&] {
+    const auto last =
+        std::ranges::find(manifests.rbegin(), manifests.rend(), false, &BackupManifest::is_partial);
+    return last != manifests.rend() && last->time_ms < snapshots[1].time_ms &&
+           last->index < snapshots[1].index;
+  };
+  // Without an old manifest, the other databases are restored from the log after an earlier
+  // snapshot.
+  while (snapshots.size() > 1 && has_old_snapshot() && !is_of_last_complete_point() &&
+         (snapshots[0].has_databases || !snapshots[1].has_databases || has_old_manifest(0))) {
     if (auto removed = remove_snapshot(store, catalog, snapshots.front()); !removed) return removed;
     snapshots.erase(snapshots.begin());
   }
@@ -42,8 +93,7 @@ Result<void> remove_expired_files(BackupStore& store, BackupCatalog& catalog,
     }
     return {};
   };
-  Result<void> removed =
-      remove_first(manifests, [&](auto&) { return manifests.size() > 1 && is_old(manifests[1]); });
+  Result<void> removed = remove_first(manifests, [&](auto&) { return has_old_manifest(1); });
   if (!removed) return removed;
   removed = remove_first(catalog.logs, [&](const BackupLog& log) {
     if (snapshots.empty() || log.last > snapshots.front().index || !is_old(snapshots.front()))

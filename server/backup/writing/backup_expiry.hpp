@@ -1,5 +1,4 @@
-// Removes the files of a timeline that no restore needs any more. ManifestKeeper removes the
-// snapshots of further databases. Blocks. Errors: those of BackupStore::remove().
+// Removes the files of a timeline that no restore needs any more. Blocks. Errors: the store's.
 #pragma once
 
 #include <chrono>
@@ -9,7 +8,13 @@
 
 namespace quorate {
 
-// Removes the files of a snapshot of `main`, and leaves the catalog as it is.
+std::vector<std::string> paths_of_parts(const BackupCatalog& files, const BackupSnapshot& snapshot);
+
+// Returns those of the paths in kDatabasesDirectory that no manifest needs.
+Result<std::vector<std::string>> find_expired_parts(BackupStore& store, const BackupCatalog& files,
+                                                    std::vector<std::string> paths);
+
+// Removes the files of a snapshot, and leaves the catalog as it is.
 Result<void> remove_snapshot(BackupStore& store, const BackupCatalog& catalog,
                              const BackupSnapshot& snapshot);
 

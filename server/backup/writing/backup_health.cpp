@@ -56,11 +56,24 @@ void BackupHealth::note_failure(const Error& error) {
   logged = {.message = error.message, .quiet_until = now + pause, .pause = pause};
 }
 
-void BackupHealth::note_complete(std::int64_t time_ms) {
-  report_.complete_ms = time_ms;
-  report_.due_ms = time_ms + patience_.count();
-  // A failure is over only when the whole attempt has succeeded.
-  if (report_.failure.empty()) publish();
+void BackupHealth::note_reach(Index index, std::int64_t time_ms, std::vector<std::string> names,
+                              std::size_t count) {
+  report_.log_index = index;
+  report_.unrestorable = std::move(names);
+  report_.unrestorable_count = count;
+  if (index != 0 && count == 0) {
+    report_.index = index;
+    report_.complete_ms = time_ms;
+    report_.due_ms = time_ms + patience_.count();
+    // A failure is over only when the whole attempt has succeeded.
+    if (has_failed()) return;
+  }
+  publish();
+}
+
+void BackupHealth::note_nothing() {
+  report_.index = report_.complete_ms = 0;
+  note_reach(0, 0, {}, 0);
 }
 
 void BackupHealth::note_check(const BackupCheck& passed) {
@@ -82,7 +95,12 @@ bool BackupHealth::is_failing() {
 }
 
 void BackupHealth::publish() const {
-  backup_report() = std::make_shared<const BackupReport>(report_);
+  BackupReport shown = report_;
+  const bool lacks_some =
+      shown.unrestorable_count != 0 || (shown.log_index == 0 && shown.index != 0);
+  if (lacks_some && !has_failed())
+    shown.failure = "Not all databases can be restored until their new snapshots are complete.";
+  backup_report() = std::make_shared<const BackupReport>(std::move(shown));
 }
 
 }  // namespace quorate

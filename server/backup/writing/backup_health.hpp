@@ -29,10 +29,17 @@ class BackupHealth {
   // The outcome of an attempt to bring the backup up to date.
   void note_success();
   void note_failure(const Error& error);
-  // See BackupReport. The index and the timeline are shown with the next of the other calls.
+  // Shown with the next of the other calls.
   void note_timeline(const std::string& name) { report_.timeline = name; }
-  void note_index(Index index) { report_.index = index; }
-  void note_complete(std::int64_t time_ms);
+  // All databases restore up to this index, which has all that was written before this time. The
+  // exceptions are `count` databases, some of which have these names. Index 0: none restores.
+  void note_reach(Index index, std::int64_t time_ms, std::vector<std::string> names,
+                  std::size_t count);
+  // What was restorable is gone.
+  void note_nothing();
+  // Whether the last attempt has failed, and the last check.
+  bool has_failed() const { return !report_.failure.empty(); }
+  bool has_failed_check() const { return !report_.check_failure.empty(); }
 
   void note_check(const BackupCheck& passed);
   void note_failed_check(const Error& error);

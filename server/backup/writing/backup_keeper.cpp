@@ -3,6 +3,7 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <ranges>
 
 #include "core/storage/backed_up.hpp"
 #include "core/storage/file_log_store.hpp"
@@ -19,18 +20,28 @@ constexpr std::chrono::seconds kFinishTime{3};
 // Other processes that are stopping, too, may forward writes for a moment longer.
 constexpr std::chrono::milliseconds kQuietTime{50};
 constexpr int kLastRounds = 10;
+constexpr std::size_t kMaxNamedLosses = 100;
 
 const NodeConfig* find_node(const ClusterConfig& config, const std::string& id) {
   const auto found = std::ranges::find(config.nodes, id, &NodeConfig::id);
   return found == config.nodes.end() || found->witness ? nullptr : &*found;
 }
 
-LogCutter::Target applied_by(const NodeConfig& node, const NodeStatus& status,
-                             std::int64_t now_ms) {
-  return {.log_directory = node.log,
-          .index = status.applied_index,
-          .digest = parse_digest(status.digest),
-          .now_ms = now_ms};
+// Returns nullopt unless the status, which was read after `now_ms`, is that of a data node here.
+std::optional<LogCutter::Target> target_in(const ClusterStatus& status, const ClusterConfig& config,
+                                           std::int64_t now_ms) {
+  const NodeConfig* const node = find_node(config, status.source);
+  const auto own = std::ranges::find(status.nodes, status.source, &NodeStatus::id);
+  if (node == nullptr || own == status.nodes.end()) return std::nullopt;
+  const bool is_sound =
+      own->state == "running" || own->state == "catching_up" || own->state == "stopped";
+  return LogCutter::Target{
+      .log_directory = node->log,
+      .index = std::max(status.commit_index, is_sound ? own->applied_index : 0),
+      .applied = own->applied_index,
+      .digest = parse_digest(own->digest),
+      .is_sound = is_sound && !own->digest.empty(),
+      .now_ms = now_ms};
 }
 
 }  // namespace
@@ -41,11 +52,10 @@ BackupKeeper::BackupKeeper(RunningCluster& cluster, std::unique_ptr<BackupStore>
       store_(std::move(store)),
       options_(std::move(options)),
       timeline_(*store_, cluster.config()),
-      manifests_(*store_, cluster.databases(), options_.every),
       health_(options_.every),
       check_(options_, cluster.config().nodes.front().database),
       watch_([this](const std::vector<BackupCatalog>& all) { timeline_.announce(all); }),
-      writer_(cluster, *store_, timeline_, log_, watch_, options_.every),
+      writer_(cluster, *store_, timeline_, options_.every),
       thread_([this](const std::stop_token& stop) { run(stop); }) {}
 
 BackupKeeper::~BackupKeeper() {
@@ -53,6 +63,7 @@ BackupKeeper::~BackupKeeper() {
 }
 
 void BackupKeeper::finish() {
+  if (cluster_.databases() == nullptr) return;
   std::unique_lock lock(mutex_);
   is_finishing_ = true;
   wake_.notify_all();
@@ -62,17 +73,23 @@ void BackupKeeper::finish() {
 }
 
 void BackupKeeper::run(const std::stop_token& stop) {
+  if (cluster_.databases() == nullptr) {
+    return health_.note_failure(
+        {.code = ErrorCode::not_supported, .message = "This database has no snapshots."});
+  }
   // Until it is known what the backup has.
   backed_up_to() = 0;
   remove_snapshot_copy(cluster_.config());
+  forget_snapshots();
   for (bool is_finishing = false; !is_finishing;) {
-    attempt([&] { return keep_up(stop); });
+    attempt([this] { return keep_up(); });
     is_finishing = pause(stop);
     if (stop.stop_requested()) return;
   }
+  // A backup that has just begun may lack only its first manifest.
+  if (catalog_ && snapshots_->needs().wanted.empty() && snapshots_->is_awaited(*catalog_))
+    attempt([this] { return keep_up(); });
   check_.stop();
-  writer_.forget_failure();
-  manifests_.forget();
   attempt([this] { return keep_last_writes(); });
   const std::lock_guard lock(mutex_);
   has_finished_ = true;
@@ -81,10 +98,12 @@ void BackupKeeper::run(const std::stop_token& stop) {
 
 // Waits for the next round. Returns whether the server is stopping.
 bool BackupKeeper::pause(const std::stop_token& stop) {
-  const bool is_failing = BackupHealth::is_failing();
+  const bool is_failing = !catalog_ && health_.has_failed();
+  const bool is_waiting = !catalog_ || snapshots_->is_busy() ||
+                          (!health_.has_failed() && snapshots_->is_awaited(*catalog_));
   const auto until = std::chrono::steady_clock::now() + options_.every;
   std::unique_lock lock(mutex_);
-  if (manifests_.take_progress() && !is_failing) {
+  if (snapshots_->take_progress() && !is_failing) {
     is_backup_awaited() = false;
     return is_finishing_;
   }
@@ -92,7 +111,7 @@ bool BackupKeeper::pause(const std::stop_token& stop) {
     const auto look_at = std::min(until, std::chrono::steady_clock::now() + kKeeperLookTime);
     if (wake_.wait_until(lock, stop, look_at, [this] { return is_finishing_; })) return true;
     if (stop.stop_requested() || look_at == until) return false;
-    if (!is_failing && (!catalog_ || is_backup_awaited().exchange(false))) return false;
+    if (!is_failing && (is_waiting || is_backup_awaited().exchange(false))) return false;
   }
 }
 
@@ -105,13 +124,11 @@ void BackupKeeper::attempt(const std::function<Result<void>()>& work) {
   }
   // What is there may have changed, or only part of it was written.
   if (!done) catalog_.reset();
-  if (timeline_.take_vanished()) health_.note_complete(0);
+  if (timeline_.take_vanished()) health_.note_nothing();
   if (!done)
     health_.note_failure(done.error());
-  else if (writer_.failure())
-    health_.note_failure(writer_.failure()->error);
-  else if (manifests_.failure())
-    health_.note_failure(manifests_.failure()->error);
+  else if (const std::optional<Error> failure = snapshots_->needs().failure())
+    health_.note_failure(*failure);
   else if (catalog_)
     health_.note_success();
   else if (!leads_)
@@ -127,27 +144,31 @@ void BackupKeeper::check_restore() {
     if (catalog_ && store_->put(catalog_->path_of(name_of(passed)), ""))
       catalog_->checks.push_back(passed);
   } else if (result) {
+    // A check that fails for the same reason every hour is not helped by more snapshots.
+    if (!health_.has_failed_check()) snapshots_->renew();
+    const RestoreLosses& losses = check_.losses();
+    for (const DatabaseId id : losses.databases) snapshots_->lose(id);
+    if (losses.has_log) lose_log();
+    if (catalog_) note_kept();
     health_.note_failed_check(result->error());
-    watch_.distrust();
-    manifests_.distrust();
+    if (losses.has_log || !losses.databases.empty())
+      spdlog::warn("backup: A new snapshot follows.");
   }
-  if (catalog_ && !catalog_->snapshots.empty() && !manifests_.is_awaited(*catalog_))
+  if (catalog_ && !snapshots_->is_awaited(*catalog_) &&
+      (snapshots_->needs().lost.empty() || snapshots_->needs().failure()))
     check_.start_if_due(catalog_->cluster_id, health_.checked_ms());
 }
 
-// Adds what a node of this process has applied. It need not be the leader for that.
+// Adds what a node of this process knows to be committed. It need not be the leader for that.
 Result<void> BackupKeeper::keep_rest(const ClusterStatus& status) {
-  const NodeConfig* const node = find_node(cluster_.config(), status.source);
-  const auto own = std::ranges::find(status.nodes, status.source, &NodeStatus::id);
-  if (node == nullptr || own == status.nodes.end()) return {};
-  // The log of a node that stops is as good as before.
-  if (own->state != "running" && own->state != "stopped") return {};
+  const auto node = target_in(status, cluster_.config(), unix_ms());
+  if (!node || (!node->is_sound && !catalog_)) return {};
   if (!catalog_) {
-    auto opened = open_catalog({.status = status, .applied = applied_by(*node, *own, unix_ms())});
-    if (!opened || !catalog_) return opened;
+    if (auto opened = open_catalog({.status = status, .log = *node}); !opened || !catalog_)
+      return opened;
   }
   if (catalog_->snapshots.empty()) return fail(ErrorCode::not_found, "It has no snapshot yet.");
-  return keep_log(*node, *own, horizon_.advance(*own, unix_ms()));
+  return keep_log(*node);
 }
 
 Result<void> BackupKeeper::keep_last_writes() {
@@ -169,144 +190,109 @@ Result<void> BackupKeeper::keep_last_writes() {
   return fail(ErrorCode::shutting_down, "Clients are still writing through other nodes.");
 }
 
-Result<void> BackupKeeper::keep_up(const std::stop_token& stop) {
+Result<void> BackupKeeper::keep_up() {
   const std::int64_t now_ms = unix_ms();
   const ClusterStatus status = cluster_.cluster().known_status();
-  const NodeConfig* const node = find_node(cluster_.config(), status.leader);
-  leads_ = node != nullptr && status.source == status.leader;
+  const auto node = target_in(status, cluster_.config(), now_ms);
+  leads_ = node && status.source == status.leader;
   if (!leads_) {
-    if (node == nullptr && !status.leader.empty()) timeline_.note_followed(status.term);
-    check_.stop();
-    writer_.forget_failure();
-    manifests_.forget();
+    if (!status.leader.empty() && find_node(cluster_.config(), status.leader) == nullptr)
+      timeline_.note_followed(status.term);
     // If the majority is lost, nobody else will add what this node has decided last.
     const Result<void> kept =
         catalog_ && status.leader.empty() ? keep_rest(status) : Result<void>();
     catalog_.reset();
-    horizon_ = {};
+    forget_snapshots();
     return kept;
   }
   health_.begin();
   // The first leader of a new cluster has nothing to copy yet.
-  const NodeStatus& leader = *std::ranges::find(status.nodes, status.leader, &NodeStatus::id);
-  if (leader.applied_index == 0) return {};
-  round_horizon_ms_ = horizon_.advance(leader, now_ms);
+  if (node->index == 0 || (node->is_sound && node->applied == 0)) return {};
   Result<void> kept = catalog_ ? timeline_.check_held() : Result<void>();
-  if (!catalog_ || (!kept && kept.error().code == ErrorCode::leadership_lost)) {
-    kept = open_catalog(
-        {.status = status, .applied = applied_by(*node, leader, now_ms), .may_begin = true});
-  }
+  if (!catalog_ || (!kept && kept.error().code == ErrorCode::leadership_lost))
+    kept = open_catalog({.status = status, .log = *node, .may_begin = true});
   if (kept && catalog_) {
     // First, because the disk may be full. A store that refuses it still gets the new files.
     const Result<void> removed = remove_expired_files(*store_, *catalog_, options_.keep, now_ms);
-    kept = keep_as_leader(status, *node, now_ms, stop);
+    kept = keep_as_leader(*node);
     if (kept) kept = removed;
   }
   check_restore();
-  return kept;
+  return kept && catalog_ ? snapshots_->needs().store_losses(*store_, *catalog_) : kept;
 }
 
-Result<void> BackupKeeper::keep_as_leader(const ClusterStatus& status, const NodeConfig& node,
-                                          std::int64_t now_ms, const std::stop_token& stop) {
-  const NodeStatus& leader = *std::ranges::find(status.nodes, status.leader, &NodeStatus::id);
-  if (catalog_->snapshots.empty()) {
-    if (auto taken = writer_.take_snapshot(*catalog_, stop); !taken) return taken;
-    go_on_from_snapshot();
-  }
-  Result<void> kept = keep_log(node, leader, round_horizon_ms_);
-  if (!kept && kept.error().code == ErrorCode::identity_mismatch)
-    return begin_another(status, stop);
+Result<void> BackupKeeper::keep_as_leader(const LogCutter::Target& node) {
+  Result<void> kept = catalog_->snapshots.empty() ? begin_log(node, 0) : Result<void>();
+  if (!kept) return kept;
+  kept = keep_log(node);
   const bool is_unfinished = !kept && kept.error().code == ErrorCode::node_unavailable;
   if (!is_unfinished) unfinished_since_ms_ = 0;
-  if (is_unfinished && unfinished_since_ms_ == 0) unfinished_since_ms_ = now_ms;
-  if (is_unfinished && now_ms - unfinished_since_ms_ < kPatienceMs) return {};
+  if (is_unfinished && unfinished_since_ms_ == 0) unfinished_since_ms_ = node.now_ms;
+  if (is_unfinished && node.now_ms - unfinished_since_ms_ < kPatienceMs) return {};
   if (is_unfinished || (!kept && kept.error().code == ErrorCode::not_found)) {
     // The backup could not be written for too long, or the log is damaged.
-    kept = writer_.take_snapshot(*catalog_, stop, leader.applied_index);
-    if (kept) {
-      spdlog::warn(
-          "backup: the log no longer has everything after index {}, so no moment between that and "
-          "index {} can be restored",
-          log_.closed_end(), catalog_->snapshots.back().index);
-      go_on_from_snapshot();
-    }
+    const Index end = log_.closed_end();
+    if (auto begun = begin_log(node, end); !begun) return begun;
+    spdlog::warn(
+        "backup: the log no longer has everything after index {}, so no moment between that and "
+        "index {} can be restored",
+        end, log_.closed_end());
+    kept = keep_log(node);
   }
+  if (kept) kept = snapshots_->take_over(*catalog_);
+  if (kept) kept = look_for_damage();
   if (!kept) return kept;
-  backed_up_to() = log_.closed_end();
-  if (!manifests_.is_awaited(*catalog_)) health_.note_index(log_.closed_end());
-  if (auto looked = look_for_damage(); !looked) return looked;
-  note_kept(round_horizon_ms_);
-  kept = keep_snapshot(node, now_ms, stop);
-  if (kept) keep_manifest(node, now_ms, stop);
-  return kept;
-}
-
-// Reports that all databases can be restored up to the end of the log, if they can.
-void BackupKeeper::note_kept(std::int64_t horizon_ms) {
-  if (manifests_.is_awaited(*catalog_)) return;
-  health_.note_index(log_.closed_end());
-  if (!needs_snapshot_) health_.note_complete(horizon_ms);
-}
-
-Result<void> BackupKeeper::keep_snapshot(const NodeConfig& node, std::int64_t now_ms,
-                                         const std::stop_token& stop) {
-  if (!needs_snapshot_ &&
-      now_ms - catalog_->snapshots.back().time_ms <= options_.snapshot_every.count()) {
-    writer_.forget_failure();
-    return {};
-  }
-  if (writer_.failure() && now_ms < writer_.failure()->next_ms) return {};
-  const auto meanwhile = [&] { return keep_log_meanwhile(node); };
-  const bool was_needed = std::exchange(needs_snapshot_, false);
-  const Index idle_index = std::min(log_.closed_end(), unfinished_.all_after(kMainDatabase));
-  if (auto taken = writer_.take_snapshot(*catalog_, stop, idle_index,
-                                         was_needed ? BackupWriter::Meanwhile() : meanwhile);
-      !taken) {
-    needs_snapshot_ |= was_needed;
-    return taken;
-  }
-  if (!was_needed) return {};
-  manifests_.await_another();
-  note_kept(round_horizon_ms_);
-  return {};
-}
-
-void BackupKeeper::keep_manifest(const NodeConfig& node, std::int64_t now_ms,
-                                 const std::stop_token& stop) {
-  const auto until = std::chrono::steady_clock::now() + options_.every;
-  const auto is_over = [&] {
+  note_kept();
+  const auto is_over = [this, until = std::chrono::steady_clock::now() + options_.every] {
     const std::lock_guard lock(mutex_);
-    return stop.stop_requested() || is_finishing_ || is_backup_awaited() ||
+    return store_->is_cancelled || is_finishing_ || is_backup_awaited() || !kept_meanwhile_ ||
            std::chrono::steady_clock::now() >= until;
   };
-  const auto put = [&](SnapshotParts& parts, BackupSnapshot& snapshot) {
-    return writer_.put_parts(*catalog_, parts, snapshot, stop,
-                             [&] { return keep_log_meanwhile(node); });
-  };
-  const auto add = [this](const std::string& name, const std::string& bytes) {
-    return writer_.add_file(*catalog_, name,
-                            [&] { return write_file(*store_, *catalog_, name, bytes); });
-  };
-  const bool was_awaited = manifests_.is_awaited(*catalog_);
-  unfinished_.forget_abandoned(now_ms);
-  manifests_.advance({.files = *catalog_,
-                      .log = log_,
-                      .unfinished = unfinished_,
-                      .is_over = is_over,
-                      .put_parts = put,
-                      .add_file = add});
-  if (was_awaited) note_kept(round_horizon_ms_);
+  unfinished_.forget_abandoned(node.now_ms);
+  kept_meanwhile_ = {};
+  kept = snapshots_->advance(
+      {.files = *catalog_, .node = node, .is_over = is_over, .keep_log = [this] {
+         return keep_log_meanwhile();
+       }});
+  note_kept();
+  return kept_meanwhile_ ? kept : kept_meanwhile_;
+}
+
+Result<void> BackupKeeper::begin_log(const LogCutter::Target& node, Index after) {
+  health_.note_reach(0, 0, {}, 0);
+  Result<void> begun = snapshots_->begin_log({.files = *catalog_, .node = node}, after);
+  if (begun) go_on_from(catalog_->snapshots.back().index, catalog_->snapshots.back().digest);
+  return begun;
+}
+
+// Reports which databases can be restored up to the end of the log.
+void BackupKeeper::note_kept() {
+  const std::map<DatabaseId, Index>& lost = snapshots_->needs().lost;
+  std::vector<std::string> names;
+  for (const auto& [id, index] : lost | std::views::take(kMaxNamedLosses))
+    names.push_back(name_for_backup(*cluster_.databases(), id));
+  std::ranges::sort(names);
+  health_.note_reach(snapshots_->is_awaited(*catalog_) ? 0 : log_.closed_end(), kept_ms_,
+                     std::move(names), lost.size());
 }
 
 Result<void> BackupKeeper::look_for_damage() {
-  if (needs_snapshot_) return {};
-  const Result<void> sound = watch_.look(*store_, *catalog_, log_.closed_end());
+  if (snapshots_->is_awaited(*catalog_)) return {};
+  const bool is_usable = !snapshots_->needs().lost.contains(catalog_->snapshots.back().database);
+  const Result<void> sound = watch_.look(*store_, *catalog_, log_.closed_end(), is_usable);
   if (sound || !is_lost(sound.error())) return sound;
   if (auto there = check_files(); !there) return there;
   spdlog::error("backup: {} A new snapshot follows.", sound.error().message);
   ++health_.failures;
-  needs_snapshot_ = true;
+  lose_log();
   return {};
+}
+
+// The writes that are under way may begin in a lost file.
+void BackupKeeper::lose_log() {
+  unfinished_ = {};
+  unfinished_.resume_at(log_.end());
+  snapshots_->lose_log();
 }
 
 // Error: io_error, if the latest files are not there any more.
@@ -323,7 +309,12 @@ Result<void> BackupKeeper::open_catalog(const OwnTimeline::Node& node) {
   catalog_.reset();
   const std::string former = timeline_.name();
   Result<std::optional<BackupCatalog>> opened = timeline_.open(node);
-  if (!former.empty() && former != timeline_.name()) forget_timeline();
+  if (!former.empty() && former != timeline_.name()) {
+    // What was restorable is in another timeline.
+    forget_snapshots();
+    health_.note_check({});
+    health_.note_nothing();
+  }
   if (!opened) return fail(opened);
   catalog_ = std::move(*opened);
   if (!catalog_) return {};
@@ -334,69 +325,61 @@ Result<void> BackupKeeper::open_catalog(const OwnTimeline::Node& node) {
   return {};
 }
 
-void BackupKeeper::go_on_from_snapshot() {
-  manifests_.await_another();
-  go_on_from(catalog_->snapshots.back().index, catalog_->snapshots.back().digest);
-}
-
 void BackupKeeper::go_on_from(Index end, const Digest& digest) {
   timeline_.note_begun();
   log_.begin_at(end, digest);
   unfinished_.resume_at(end);
 }
 
-// What was restorable is in another timeline.
-void BackupKeeper::forget_timeline() {
+void BackupKeeper::forget_snapshots() {
   check_.stop();
+  // It reports each loss once, and one may not be stored yet.
   unfinished_ = {};
-  manifests_.forget();
-  health_.note_timeline(timeline_.name());
-  health_.note_check({});
-  health_.note_index(0);
-  health_.note_complete(0);
+  snapshots_.emplace(SnapshotKeeper::Parts{*store_, *cluster_.databases(), writer_, watch_, log_,
+                                           unfinished_, options_});
 }
 
-Result<void> BackupKeeper::begin_another(const ClusterStatus& status, const std::stop_token& stop) {
-  Result<BackupCatalog> begun = timeline_.begin_another(status);
-  if (!begun) return fail(begun);
-  forget_timeline();
-  catalog_ = std::move(*begun);
-  const Result<void> taken = writer_.take_snapshot(*catalog_, stop);
-  if (taken) go_on_from_snapshot();
-  return taken;
-}
-
-Result<void> BackupKeeper::keep_log(const NodeConfig& node, const NodeStatus& status,
-                                    std::int64_t horizon_ms) {
-  if (status.applied_index <= log_.end()) return {};
-  if (auto there = check_files(); !there) return there;
+Result<void> BackupKeeper::keep_log(const LogCutter::Target& node) {
   const auto write = [this](const BackupLog& log, std::vector<Entry> entries) -> Result<void> {
-    const LogFrame frame{.entries = std::move(entries)};
-    const std::string bytes = encode(frame);
-    const auto put = [&] { return write_file(*store_, *catalog_, name_of(log), bytes); };
-    if (auto added = writer_.add_file(*catalog_, name_of(log), put); !added) return added;
+    if (auto taken = unfinished_.take(entries, unix_ms()); !taken) return taken;
+    std::map<DatabaseId, Index> losses = unfinished_.take_losses();
+    if (const Index index = log_.take_mismatch())
+      losses[kMainDatabase] = std::max(losses[kMainDatabase], index);
+    for (const auto& [id, index] : losses) {
+      spdlog::warn(
+          "backup: the log alone does not lead the database {} to index {}. A new snapshot "
+          "follows.",
+          name_for_backup(*cluster_.databases(), id), index);
+      snapshots_->lose(id, index);
+    }
+    // A loss is known before the file is there that causes it.
+    if (!losses.empty()) health_.note_reach(0, 0, {}, 0);
+    if (auto stored = snapshots_->needs().store_losses(*store_, *catalog_); !stored) return stored;
+    const std::string bytes = encode(LogFrame{.entries = std::move(entries)});
+    if (auto added = writer_.add_file(*catalog_, name_of(log), bytes); !added) return added;
     catalog_->logs.push_back(log);
     if (log.digest) backed_up_to() = log.last;
-    return unfinished_.take(frame.entries, unix_ms());
+    return {};
   };
-  const Result<void> cut = log_.cut(applied_by(node, status, horizon_ms), write);
-  needs_snapshot_ |= log_.take_replacement();
-  needs_snapshot_ |= unfinished_.take_loss();
-  return cut;
+  Result<void> kept = node.index <= log_.end() ? Result<void>() : check_files();
+  if (kept) kept = log_.cut(node, write);
+  if (log_.take_replacement()) snapshots_->renew();
+  if (!kept) return kept;
+  backed_up_to() = log_.closed_end();
+  kept_ms_ = node.now_ms;
+  return {};
 }
 
 // A large snapshot takes long, and the latest writes should not wait for it.
-Result<void> BackupKeeper::keep_log_meanwhile(const NodeConfig& node) {
+Result<void> BackupKeeper::keep_log_meanwhile() {
   const std::int64_t now_ms = unix_ms();
   const ClusterStatus status = cluster_.cluster().known_status();
-  const auto own = std::ranges::find(status.nodes, node.id, &NodeStatus::id);
-  if (status.source != node.id || status.leader != node.id || own == status.nodes.end()) return {};
-  const std::int64_t horizon_ms = horizon_.advance(*own, now_ms);
-  if (auto kept = keep_log(node, *own, horizon_ms); !kept)
-    return kept.error().code == ErrorCode::node_unavailable ? Result<void>() : kept;
-  backed_up_to() = log_.closed_end();
-  note_kept(horizon_ms);
-  return {};
+  const auto node = target_in(status, cluster_.config(), now_ms);
+  if (!kept_meanwhile_ || !node || status.source != status.leader) return kept_meanwhile_;
+  const Result<void> kept = keep_log(*node);
+  if (kept) note_kept();
+  if (!kept && kept.error().code != ErrorCode::node_unavailable) kept_meanwhile_ = kept;
+  return kept_meanwhile_;
 }
 
 }  // namespace quorate

@@ -15,12 +15,11 @@
 #include "config/serve_config.hpp"
 #include "server/backup/format/log_cutter.hpp"
 #include "server/backup/restoring/restore_check.hpp"
-#include "server/backup/writing/applied_horizon.hpp"
 #include "server/backup/writing/backup_health.hpp"
 #include "server/backup/writing/backup_watch.hpp"
 #include "server/backup/writing/backup_writer.hpp"
-#include "server/backup/writing/manifest_keeper.hpp"
 #include "server/backup/writing/own_timeline.hpp"
+#include "server/backup/writing/snapshot_keeper.hpp"
 #include "server/backup/writing/unfinished_writes.hpp"
 #include "server/cluster/running_cluster.hpp"
 
@@ -43,26 +42,22 @@ class BackupKeeper {
  private:
   void run(const std::stop_token& stop);
   bool pause(const std::stop_token& stop);
-  Result<void> keep_up(const std::stop_token& stop);
-  Result<void> keep_as_leader(const ClusterStatus& status, const NodeConfig& node,
-                              std::int64_t now_ms, const std::stop_token& stop);
-  Result<void> keep_snapshot(const NodeConfig& node, std::int64_t now_ms,
-                             const std::stop_token& stop);
-  void keep_manifest(const NodeConfig& node, std::int64_t now_ms, const std::stop_token& stop);
-  void note_kept(std::int64_t horizon_ms);
+  Result<void> keep_up();
+  Result<void> keep_as_leader(const LogCutter::Target& node);
+  Result<void> begin_log(const LogCutter::Target& node, Index after);
+  void note_kept();
   void check_restore();
   void attempt(const std::function<Result<void>()>& work);
   Result<void> keep_rest(const ClusterStatus& status);
   Result<void> keep_last_writes();
   Result<void> open_catalog(const OwnTimeline::Node& node);
-  Result<void> begin_another(const ClusterStatus& status, const std::stop_token& stop);
-  void forget_timeline();
-  void go_on_from_snapshot();
+  void forget_snapshots();
   void go_on_from(Index end, const Digest& digest);
   Result<void> check_files();
   Result<void> look_for_damage();
-  Result<void> keep_log(const NodeConfig& node, const NodeStatus& status, std::int64_t horizon_ms);
-  Result<void> keep_log_meanwhile(const NodeConfig& node);
+  void lose_log();
+  Result<void> keep_log(const LogCutter::Target& node);
+  Result<void> keep_log_meanwhile();
 
   RunningCluster& cluster_;
   const std::unique_ptr<BackupStore> store_;
@@ -71,18 +66,18 @@ class BackupKeeper {
   // nullopt while another process keeps the backups.
   std::optional<BackupCatalog> catalog_;
   bool leads_ = false;
-  AppliedHorizon horizon_;
-  // The horizon at the start of this round.
-  std::int64_t round_horizon_ms_ = 0;
+  // The log in the backup has all that was committed before this time.
+  std::int64_t kept_ms_ = 0;
   LogCutter log_;
   UnfinishedWrites unfinished_;
-  ManifestKeeper manifests_;
   BackupHealth health_;
   RestoreCheck check_;
   BackupWatch watch_;
   BackupWriter writer_;
-  // The latest snapshot is damaged, or may lack a part of a batch or of a restored file.
-  bool needs_snapshot_ = false;
+  // Never nullopt while the thread runs.
+  std::optional<SnapshotKeeper> snapshots_;
+  // Why the log could not be kept during a snapshot of this round.
+  Result<void> kept_meanwhile_;
   // Since when the log's end could not be read. 0: it can.
   std::int64_t unfinished_since_ms_ = 0;
   // Guards the two flags below.

@@ -43,8 +43,8 @@ std::vector<std::string> BackupRoster::lacking_nodes() const {
   return lacking;
 }
 
-std::optional<Transaction> BackupRoster::next_change(const std::string& node,
-                                                     bool has_setting) const {
+std::optional<Transaction> BackupRoster::next_change(const std::string& node, bool has_setting,
+                                                     bool cluster_has_setting) const {
   if (!identities_.contains(node) || !(has_setting || wants_backups_)) return std::nullopt;
   const Record own = records_.contains(node) ? records_.at(node) : Record();
   const auto note_of = [this](const std::string& id, const char* value) {
@@ -52,18 +52,19 @@ std::optional<Transaction> BackupRoster::next_change(const std::string& node,
                        .value = identities_.contains(id) ? std::optional(identities_.at(id) + value)
                                                          : std::nullopt};
   };
-  if (!has_setting) {
+  if (!has_setting && !cluster_has_setting) {
     // A predecessor's note may be the last that has the setting, and already counts against it.
     if (records_.contains(node) && !(own.is_current && own.has_setting)) return std::nullopt;
     return command_transaction(note_of(node, "no"));
   }
   // This node's note takes the place of those that former members have left.
-  Transaction change = command_transaction(note_of(node, "yes"));
+  Transaction change = command_transaction(note_of(node, has_setting ? "yes" : "no"));
   for (const auto& [other, record] : records_) {
     if (other != node && !record.is_current)
       change.statements.push_back(command_statement(note_of(other, "no")));
   }
-  if (own.is_current && own.has_setting && change.statements.size() == 1) return std::nullopt;
+  if (own.is_current && own.has_setting == has_setting && change.statements.size() == 1)
+    return std::nullopt;
   return change;
 }
 

@@ -27,7 +27,10 @@ class BackupRoster {
   std::vector<std::string> lacking_nodes() const;
 
   // Returns the next change that this member has to commit, or nullopt if there is none.
-  std::optional<Transaction> next_change(const std::string& node, bool has_setting) const;
+  // `has_setting` means its own flag or file. While the cluster has the setting, which outlives all
+  // machines, the notes of former members are dropped.
+  std::optional<Transaction> next_change(const std::string& node, bool has_setting,
+                                         bool cluster_has_setting = false) const;
 
  private:
   struct Record {

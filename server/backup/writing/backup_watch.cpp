@@ -14,7 +14,8 @@ constexpr std::size_t kFileBytes = 1024UL * 1024;
 
 }  // namespace
 
-Result<void> BackupWatch::look(BackupStore& store, const BackupCatalog& known, Index end) {
+Result<void> BackupWatch::look(BackupStore& store, const BackupCatalog& known, Index end,
+                               bool has_main) {
   const BackupSnapshot& latest = known.snapshots.back();
   if (std::exchange(snapshot_, name_of(latest)) != name_of(latest)) {
     unread_.clear();
@@ -24,6 +25,8 @@ Result<void> BackupWatch::look(BackupStore& store, const BackupCatalog& known, I
   }
   for (std::size_t bytes = 0; bytes < kLookBytes && !unread_.empty(); unread_.pop_back()) {
     const auto file = read_file(store, known, unread_.back());
+    // All that these files restore is replaced then.
+    if (!file && is_lost(file.error())) unread_.clear();
     if (!file) return fail(file);
     bytes += std::max(file->size(), kFileBytes);
   }
@@ -43,8 +46,8 @@ Result<void> BackupWatch::look(BackupStore& store, const BackupCatalog& known, I
            found->manifests.back().time_ms >= known.manifests.back().time_ms &&
            found->reach_from(found->manifests.back().log_after) >= end;
   };
-  if (found != listed->end() && !found->snapshots.empty() && reaches_end(found->snapshots.back()) &&
-      has_manifest())
+  if (found != listed->end() && !found->snapshots.empty() &&
+      (!has_main || reaches_end(found->snapshots.back())) && has_manifest())
     return {};
   return fail(ErrorCode::not_found, "Files of the backup are missing.");
 }

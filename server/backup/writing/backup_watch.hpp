@@ -17,11 +17,10 @@ class BackupWatch {
   explicit BackupWatch(OnListed on_listed) : on_listed_(std::move(on_listed)) {}
 
   // Does a small part of the work. `known` has a snapshot, and reaches up to `end`. Errors: corrupt
-  // and not_found, if a new snapshot is needed; io_error.
-  Result<void> look(BackupStore& store, const BackupCatalog& known, Index end);
+  // and not_found, if a new snapshot is needed; io_error. Without `has_main`, that snapshot is
+  // known to be lost.
+  Result<void> look(BackupStore& store, const BackupCatalog& known, Index end, bool has_main);
   void note_written(const BackupSnapshot& snapshot);
-  // Has the latest snapshot and the log after it read once more.
-  void distrust() { snapshot_.clear(); }
 
  private:
   const OnListed on_listed_;

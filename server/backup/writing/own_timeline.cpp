@@ -9,6 +9,7 @@
 #include "core/storage/backed_up.hpp"
 #include "core/util/random_number.hpp"
 #include "core/util/unix_time.hpp"
+#include "server/legacy/release_note.hpp"
 
 namespace quorate {
 namespace {
@@ -84,7 +85,7 @@ bool OwnTimeline::belongs_to_other_files(const Candidate& candidate) const {
 
 Result<void> OwnTimeline::judge(Candidate& candidate, const Node& node) {
   if (belongs_to_other_files(candidate)) return {};
-  const Result<TimelineFit> fit = fit_of(store_, candidate.files, node.applied);
+  const Result<TimelineFit> fit = fit_of(store_, candidate.files, node.log);
   if (!fit) return fail(fit);
   candidate.fit = *fit;
   if (!candidate.claim || (*fit != TimelineFit::gap && *fit != TimelineFit::empty)) return {};
@@ -119,13 +120,8 @@ Result<std::optional<BackupCatalog>> OwnTimeline::open_other(Candidates& candida
     if (auto judged = judge(each, node); !judged) return fail(judged);
     if (each.fit == TimelineFit::continues) break;
   }
-  const std::int64_t now_ms = node.applied.now_ms;
-  // A node that has yet to apply what is decided may reach a timeline's end that way.
-  const bool will_reach = std::ranges::any_of(candidates, [&node](const Candidate& each) {
-    const Index last = each.files.last_index();
-    return node.applied.index < last && last <= node.status.commit_index;
-  });
-  if (waiting_since_ms_ == 0 || will_reach) waiting_since_ms_ = now_ms;
+  const std::int64_t now_ms = node.log.now_ms;
+  if (waiting_since_ms_ == 0) waiting_since_ms_ = now_ms;
   const bool may_wait = std::ranges::any_of(candidates, is_undecided, &Candidate::fit) &&
                         (!node.may_begin || now_ms - waiting_since_ms_ <= kTimelinePatienceMs);
   const Candidate* const chosen = choose(candidates, may_wait);
@@ -179,7 +175,10 @@ Result<void> OwnTimeline::claim(const std::string& name, FileStamps stamps,
   for (const auto& [instance, stamp] : stamps_) stamps[instance] = stamp;
   // A write that fails may have happened.
   fit_term_ = 0;
-  const TimelineClaim own{.process = process_, .term = status.term, .stamps = std::move(stamps)};
+  const TimelineClaim own{.process = process_,
+                          .term = status.term,
+                          .stamps = std::move(stamps),
+                          .release = legacy::noted_release(config_)};
   if (auto written = write_claim(store_, name, own); !written) return written;
   if (std::exchange(name_, name) != name) has_begun_ = false;
   waiting_since_ms_ = 0;

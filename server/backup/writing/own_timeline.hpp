@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "server/backup/writing/timeline_claim.hpp"
+#include "server/backup/format/timeline_claim.hpp"
 #include "server/backup/writing/timeline_fit.hpp"
 
 namespace quorate {
@@ -19,7 +19,7 @@ class OwnTimeline {
   // A node of this process, as it is now.
   struct Node {
     const ClusterStatus& status;
-    LogCutter::Target applied;
+    LogCutter::Target log;
     // Only a leader that goes on running begins a timeline.
     bool may_begin = false;
   };
@@ -30,8 +30,6 @@ class OwnTimeline {
   // applied more. Errors: those of the store and of check_key(); vanished(); and unless the node
   // may begin one, not_found (there is none) and node_unavailable (retry).
   Result<std::optional<BackupCatalog>> open(const Node& node);
-  // Claims a new timeline. Errors: those of the store.
-  Result<BackupCatalog> begin_another(const ClusterStatus& status, bool is_copy = false);
   // Errors: leadership_lost (another process has claimed it, or the claim is gone), io_error.
   Result<void> check_held();
 
@@ -61,6 +59,7 @@ class OwnTimeline {
   Candidate* choose(Candidates& candidates, bool may_wait) const;
   Result<std::optional<BackupCatalog>> open_other(Candidates& candidates, const Node& node);
   Result<std::optional<BackupCatalog>> take(const Candidate& chosen, const ClusterStatus& status);
+  Result<BackupCatalog> begin_another(const ClusterStatus& status, bool is_copy);
   Result<void> claim(const std::string& name, FileStamps stamps, const ClusterStatus& status);
 
   BackupStore& store_;

@@ -4,44 +4,35 @@
 #include <fstream>
 #include <future>
 
-#include "core/coordinator/coordinator.hpp"
 #include "core/storage/file.hpp"
 #include "core/storage/space_reserve.hpp"
-#include "core/util/backoff.hpp"
-#include "core/util/unix_time.hpp"
 #include "engines/sqlite/import/snapshot_file.hpp"
 #include "server/backup/format/log_cutter.hpp"
+#include "server/cluster/node_databases.hpp"
 
 namespace quorate {
 namespace {
-
-constexpr std::chrono::milliseconds kLongestSnapshotPause = std::chrono::minutes(10);
 
 std::string snapshot_copy_of(const ClusterConfig& config) {
   return config.nodes.front().database + ".backup-snapshot";
 }
 
 // The database grows while the copy is uploaded, so there must be room to spare.
-bool has_room_for_copy(const ClusterConfig& config) {
-  const std::string& database = config.nodes.front().database;
+bool has_room_for_copy(const ClusterConfig& config, DatabaseId id) {
+  const std::string database = database_path_of(config.nodes.front(), id);
   std::error_code error;
   std::uintmax_t needed = SpaceReserve::kCopiesLeaveBytes;
   for (const char* suffix : {"", "-state"}) {
     if (!error) needed += 2 * std::filesystem::file_size(database + suffix, error);
   }
-  return !error && std::filesystem::space(directory_of(database), error).available >= needed;
+  return !error &&
+         std::filesystem::space(directory_of(snapshot_copy_of(config)), error).available >= needed;
 }
 
 class StreamedParts final : public SnapshotParts {
  public:
-  explicit StreamedParts(RunningCluster& cluster) {
-    if (auto* const nodes = dynamic_cast<MultiDbCoordinator*>(&cluster.database()))
-      nodes->stream_snapshot(pipe_, has_room_for_copy(cluster.config()));
-    else
-      pipe_->end(fail(ErrorCode::not_supported, "This database has no snapshots."));
-  }
-  StreamedParts(DatabaseDirectory& databases, DatabaseId id) {
-    databases.stream_snapshot(id, pipe_, false);
+  StreamedParts(RunningCluster& cluster, DatabaseId id) {
+    cluster.databases()->stream_snapshot(id, pipe_, has_room_for_copy(cluster.config(), id));
   }
   ~StreamedParts() override { pipe_->end(fail(ErrorCode::shutting_down, "The upload ended.")); }
 
@@ -54,14 +45,15 @@ class StreamedParts final : public SnapshotParts {
 
 class CopiedParts final : public SnapshotParts {
  public:
-  explicit CopiedParts(RunningCluster& cluster) : cluster_(cluster) {}
+  CopiedParts(RunningCluster& cluster, DatabaseId id) : cluster_(cluster), id_(id) {}
   ~CopiedParts() override { remove_snapshot_copy(cluster_.config()); }
 
   Result<SnapshotPipe::Head> head() override {
     const std::string file = snapshot_copy_of(cluster_.config());
     std::promise<Result<Position>> promise;
     std::future<Result<Position>> copied = promise.get_future();
-    cluster_.database().backup(file, CopyKind::snapshot, [&promise](Result<Position> position) {
+    const std::shared_ptr<Database> database = cluster_.databases()->database({.id = id_});
+    database->backup(file, CopyKind::snapshot, [&promise](Result<Position> position) {
       promise.set_value(std::move(position));
     });
     if (const Result<Position> position = copied.get(); !position) return fail(position);
@@ -81,28 +73,18 @@ class CopiedParts final : public SnapshotParts {
 
  private:
   RunningCluster& cluster_;
+  const DatabaseId id_;
   std::ifstream input_;
 };
 
 }  // namespace
 
-std::unique_ptr<SnapshotParts> stream_snapshot_parts(RunningCluster& cluster) {
-  return std::make_unique<StreamedParts>(cluster);
+std::unique_ptr<SnapshotParts> stream_snapshot_parts(RunningCluster& cluster, DatabaseId id) {
+  return std::make_unique<StreamedParts>(cluster, id);
 }
 
-std::unique_ptr<SnapshotParts> stream_snapshot_parts(DatabaseDirectory& databases, DatabaseId id) {
-  return std::make_unique<StreamedParts>(databases, id);
-}
-
-FailedSnapshot FailedSnapshot::after(const std::optional<FailedSnapshot>& former, Error error,
-                                     std::chrono::milliseconds every) {
-  const Backoff<> backoff{.first = 2 * every, .longest = kLongestSnapshotPause};
-  const auto pause = backoff.after(former ? former->pause : std::chrono::milliseconds(0));
-  return {.error = std::move(error), .pause = pause, .next_ms = unix_ms() + pause.count()};
-}
-
-std::unique_ptr<SnapshotParts> copy_snapshot_parts(RunningCluster& cluster) {
-  return std::make_unique<CopiedParts>(cluster);
+std::unique_ptr<SnapshotParts> copy_snapshot_parts(RunningCluster& cluster, DatabaseId id) {
+  return std::make_unique<CopiedParts>(cluster, id);
 }
 
 void remove_snapshot_copy(const ClusterConfig& config) {

@@ -1,9 +1,7 @@
 // A snapshot of this process's node, cut into the parts that a backup stores. Blocks.
 #pragma once
 
-#include <chrono>
 #include <memory>
-#include <optional>
 #include <string>
 
 #include "core/storage/snapshot_pipe.hpp"
@@ -20,9 +18,7 @@ class SnapshotParts {
 };
 
 // Reads the database while the parts are taken, and needs no room on the disk.
-std::unique_ptr<SnapshotParts> stream_snapshot_parts(RunningCluster& cluster);
-// The same for another database than `main`. It never fails in a way that needs_copy().
-std::unique_ptr<SnapshotParts> stream_snapshot_parts(DatabaseDirectory& databases, DatabaseId id);
+std::unique_ptr<SnapshotParts> stream_snapshot_parts(RunningCluster& cluster, DatabaseId id);
 
 // Whether a stream has failed for a reason that a copy does not have: the content has the format of
 // release 0.2, or so much is written that a copy is the smaller burden.
@@ -30,19 +26,8 @@ inline bool needs_copy(const Error& error) {
   return error.code == ErrorCode::not_supported || error.code == ErrorCode::overloaded;
 }
 
-// A snapshot has failed, perhaps for lack of space. The next one waits, twice as long each time.
-struct FailedSnapshot {
-  // `every` is how often the backup should be brought up to date.
-  static FailedSnapshot after(const std::optional<FailedSnapshot>& former, Error error,
-                              std::chrono::milliseconds every);
-
-  Error error;
-  std::chrono::milliseconds pause;
-  std::int64_t next_ms = 0;
-};
-
-// Copies the database first, to a file beside it that is removed afterwards.
-std::unique_ptr<SnapshotParts> copy_snapshot_parts(RunningCluster& cluster);
+// Copies the database first, to a file that is removed afterwards.
+std::unique_ptr<SnapshotParts> copy_snapshot_parts(RunningCluster& cluster, DatabaseId id);
 // Removes that file, which a process leaves if it ends meanwhile.
 void remove_snapshot_copy(const ClusterConfig& config);
 

@@ -32,30 +32,36 @@ Result<void> compare_entries(const std::vector<Entry>& stored, const std::string
 
 // The digest covers only `main`, so two histories with other users or databases may have the same.
 // A batch has its leader's clock, which no other history has, so the comparison can stop there.
-Result<void> compare_last_files(BackupStore& store, const BackupCatalog& timeline,
+// Returns whether it has met one.
+Result<bool> compare_last_files(BackupStore& store, const BackupCatalog& timeline,
                                 const std::string& log_directory) {
   for (const BackupLog& log :
        timeline.logs | std::views::reverse | std::views::take(kMostComparedFiles)) {
     const Result<std::string> bytes = read_file(store, timeline, name_of(log));
-    if (!bytes) return is_lost(bytes.error()) ? Result<void>() : fail(bytes);
+    if (!bytes) return is_lost(bytes.error()) ? Result<bool>(false) : fail(bytes);
     const Result<LogFrame> frame = decode_log_frame(0, *bytes);
     if (!frame) return fail(frame);
     if (auto same = compare_entries(frame->entries, log_directory); !same)
-      return same.error().code == ErrorCode::not_found ? Result<void>() : same;
-    if (std::ranges::count(frame->entries, EntryKind::batch, &Entry::kind) != 0) break;
+      return same.error().code == ErrorCode::not_found ? Result<bool>(false) : fail(same);
+    if (std::ranges::count(frame->entries, EntryKind::batch, &Entry::kind) != 0) return true;
   }
-  return {};
+  return false;
 }
 
 Result<void> compare_digests(const BackupCatalog& timeline, const LogCutter::Target& own) {
   BackupCatalog::End end = timeline.end().value();
   if (const BackupSnapshot& latest = timeline.snapshots.back(); latest.index > end.index)
     end = {.index = latest.index, .digest = latest.digest};
-  if (end.index == own.index)
-    return end.digest == own.digest ? Result<void>() : fail(other_history());
-  LogCutter cutter;
-  cutter.begin_at(end.index, end.digest);
-  return cutter.rehearse(own);
+  ContentChain content;
+  content.begin_at(end.index, end.digest);
+  if (LogOffset from = 0; own.applied > end.index) {
+    const auto take = [&content](const Entry& entry) { return content.take(entry); };
+    if (auto read = read_decided(own.log_directory, end.index, own.applied, from, take); !read)
+      return read;
+  }
+  if (content.digest().value_or(own.digest) == own.digest) return {};
+  if (own.is_sound && own.applied >= end.index) return fail(other_history());
+  return fail(ErrorCode::node_unavailable, "The node cannot tell its digest yet.");
 }
 
 }  // namespace
@@ -64,8 +70,11 @@ Result<TimelineFit> fit_of(BackupStore& store, const BackupCatalog& timeline,
                            const LogCutter::Target& own) {
   if (timeline.snapshots.empty()) return TimelineFit::empty;
   if (timeline.last_index() > own.index) return TimelineFit::ahead;
-  Result<void> same = compare_last_files(store, timeline, own.log_directory);
-  if (same) same = compare_digests(timeline, own);
+  const Result<bool> is_proven = compare_last_files(store, timeline, own.log_directory);
+  // The digest may then still differ, but only because `main` has changed outside the log.
+  if (is_proven.value_or(false) && timeline.logs.back().last == timeline.last_index())
+    return TimelineFit::continues;
+  const Result<void> same = is_proven ? compare_digests(timeline, own) : fail(is_proven);
   if (same) return TimelineFit::continues;
   switch (same.error().code) {
     case ErrorCode::identity_mismatch: return TimelineFit::foreign;

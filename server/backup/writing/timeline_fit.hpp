@@ -14,9 +14,9 @@ enum class TimelineFit : std::uint8_t {
   empty,
   // The node's log no longer reaches back to the timeline's end, so nothing can be compared.
   gap,
-  // The end of the node's log cannot be read at the moment.
+  // The end of the node's log, or its digest, cannot be read at the moment.
   unread,
-  // The timeline has entries that the node has not applied.
+  // The timeline has entries that the node does not know to be committed.
   ahead,
   // It has another history.
   foreign,

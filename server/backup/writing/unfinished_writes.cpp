@@ -4,6 +4,7 @@
 
 #include "core/catalog/catalog.hpp"
 #include "core/wire/batch_codec.hpp"
+#include "engines/sqlite/pages/page_changes.hpp"
 
 namespace quorate {
 namespace {
@@ -34,6 +35,9 @@ Result<void> UnfinishedWrites::take(const Entry& entry, std::int64_t now_ms) {
     const auto batch = decode_batch(*entry.payload);
     if (!batch) return fail(batch);
     take_part(batches_, entry, batch->part == 0, batch->is_last, now_ms);
+    if (!batch->is_last || !are_page_changes(batch->changes)) return {};
+    const Result<BatchSummary> summary = summary_in(batch->changes);
+    if (!summary || summary->follows_repair) losses_[entry.database] = entry.index;
     return {};
   }
   if (entry.kind == EntryKind::catalog) {
@@ -56,7 +60,7 @@ Result<void> UnfinishedWrites::take(const Entry& entry, std::int64_t now_ms) {
 void UnfinishedWrites::take_part(Writes& writes, const Entry& entry, bool is_first, bool is_last,
                                  std::int64_t now_ms) {
   if (is_last) {
-    has_loss_ |= writes.erase(entry.database) == 0 && !is_first;
+    if (writes.erase(entry.database) == 0 && !is_first) losses_[entry.database] = entry.index;
     return;
   }
   if (is_first) writes[entry.database].after = entry.index - 1;

@@ -29,9 +29,9 @@ class UnfinishedWrites {
   // databases, or of one.
   Index all_after() const;
   Index all_after(DatabaseId database) const;
-  // Returns whether, since the last call, a write has ended whose beginning is not known. The
-  // backup may lack that, so the database needs a new snapshot.
-  bool take_loss() { return std::exchange(has_loss_, false); }
+  // Returns the writes since the last call that the backup may be unable to repeat: their beginning
+  // is not known, or they build on pages that have changed outside the log.
+  std::map<DatabaseId, Index> take_losses() { return std::exchange(losses_, {}); }
 
  private:
   struct Write {
@@ -49,7 +49,7 @@ class UnfinishedWrites {
   Writes files_;
   Index end_ = 0;
   Term term_ = 0;
-  bool has_loss_ = false;
+  std::map<DatabaseId, Index> losses_;
 };
 
 }  // namespace quorate

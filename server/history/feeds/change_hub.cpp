@@ -74,7 +74,7 @@ void ChangeHub::follow() {
   const bool has_news = applied >= from.index && applied > tail_.covered_index;
   // `main` never closes, so its read may wait on the node, which saves a thread switch. That only
   // pays as long as the log's next entries are its own.
-  const bool waits = id_ == kMainDatabase && !tail_.has_met_others;
+  const bool waits = tail_.waits = id_ == kMainDatabase && !tail_.has_met_others;
   if (!has_news && !waits && !tail_.failing_since) return;
   const std::uint64_t min_index = has_news ? applied : waits ? from.index : seen_index(from);
   tail_.is_busy = true;
@@ -112,7 +112,7 @@ milliseconds ChangeHub::take_failure(const Error& failure) {
   // The node responds, but the entry has not come yet.
   if (failure.code == ErrorCode::stale_read) {
     if (std::exchange(tail_.failing_since, std::nullopt)) trouble_.store(nullptr);
-    return id_ == kMainDatabase ? milliseconds() : kTailRetryPause;
+    return tail_.waits ? milliseconds() : kTailRetryPause;
   }
   const TimePoint now = std::chrono::steady_clock::now();
   tail_.failing_since = tail_.failing_since.value_or(now);

@@ -80,6 +80,8 @@ class ChangeHub : public std::enable_shared_from_this<ChangeHub> {
     std::uint64_t covered_index = 0;
     // The last entry that it has waited for was not one of this database.
     bool has_met_others = false;
+    // The latest read has waited on the node.
+    bool waits = false;
     unsigned dull_pages = 0;
     std::optional<TimePoint> failing_since = {};
   } tail_;

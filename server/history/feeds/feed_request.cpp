@@ -86,7 +86,7 @@ Result<FeedRequest> decode_feed_request(const HttpRequest& request, const CoreLi
   if (!integers) return fail(integers);
   const auto limit = feed_number(request, "limit", kDefaultPageEvents, 1, kMostPageEvents);
   if (!limit) return fail(limit);
-  const auto longest = static_cast<std::size_t>(limits.max_timeout.count());
+  const auto longest = static_cast<std::size_t>((*limits.max_timeout).count());
   const auto wait_ms = feed_number(request, "wait_ms", 0, 0, longest);
   if (!wait_ms) return fail(wait_ms);
   feed.format = {.is_stream = is_stream, .integers = *integers};

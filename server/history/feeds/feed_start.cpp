@@ -127,7 +127,7 @@ std::string foreign_position_text(const FeedRequest& feed) {
 awaitable<Result<HistoryPage>> read_latest_head(const DatabaseAccess& access,
                                                 const HttpRequest& request,
                                                 std::uint64_t min_index) {
-  const auto patience = std::min(kStartPatience, access.limits.default_timeout);
+  const auto patience = std::min(kStartPatience, *access.limits.default_timeout);
   return read_history(
       access, {.wants_notes = true},
       {.min_index = min_index, .deadline = deadline_after(patience), .context = request.context});

@@ -211,9 +211,8 @@ awaitable<OrProblem<void>> HistoryCursor::check_rights() {
   rights_ = std::move(*rights);
   const DatabaseAccess& access = options_.feeds.access;
   rights_index_ = std::max(rights_index_, access.database.applied_index());
-  // Permissions are entries of `main`, which another database may lag behind.
-  if (access.id != kMainDatabase)
-    rights_index_ = std::max(rights_index_, access.cluster.known_status().commit_index);
+  // Permissions are entries of the cluster, which the database may lag behind.
+  rights_index_ = std::max(rights_index_, access.cluster.known_status().commit_index);
   co_return OrProblem<void>();
 }
 

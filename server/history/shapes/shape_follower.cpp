@@ -54,7 +54,7 @@ ShapeStep ShapeFollower::look_ahead(Deadline deadline) {
 
 ShapeStep ShapeFollower::poll() {
   const Deadline deadline =
-      deadline_after(subscription() == nullptr ? feeds().access.limits.default_timeout
+      deadline_after(subscription() == nullptr ? *feeds().access.limits.default_timeout
                                                : shape_silence(feeds().options));
   messages_.open(text().own);
   OrProblem<Step> step;

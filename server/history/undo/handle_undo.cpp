@@ -113,7 +113,7 @@ HandlerResult post_undo(const ServedDatabase& served, const HttpRequest& request
     command.id = make_undo_id(body->undo.transaction_id, random_number());
     if (options.is_dry_run) only_try(command);
     if (!options.is_dry_run) command.key = *key;
-    const auto time = body->timeout.value_or(served.limits.core.max_timeout +
+    const auto time = body->timeout.value_or(*served.limits.core.max_timeout +
                                              kTimePerBlock * static_cast<int>(found->blocks));
     return write_transaction(served.access.database, std::move(command),
                              {.deadline = deadline_after(time), .context = request.context});

@@ -57,7 +57,7 @@ IdempotencyKey key_of_upload(const CoreLimits& limits, std::optional<std::string
                      : "undo-" + to_string(Digest{.high = random_number(), .low = random_number()}),
           .request = chain(file.digest(), Digest{.high = options.trusts_keys ? 1U : 0U,
                                                  .low = options.skips_conflicts ? 2U : 1U}),
-          .keep_us = std::chrono::microseconds(limits.key_retention).count()};
+          .keep_us = std::chrono::microseconds(*limits.key_retention).count()};
 }
 
 }  // namespace

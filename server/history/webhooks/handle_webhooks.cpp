@@ -82,11 +82,12 @@ JsonTree webhook_json(const Webhook& webhook, const DeliveryState& state, std::u
   return json;
 }
 
-Webhook changed_webhook(Webhook webhook, const WebhookRequest& wanted, std::uint64_t index) {
+Webhook changed_webhook(Webhook webhook, const WebhookRequest& wanted, std::uint64_t index,
+                        Compatibility release) {
   if (webhook.id.empty()) {
     webhook.id = random_id();
     webhook.secret = make_webhook_secret();
-    webhook.part_bytes = kUsualPartBytes;
+    if (release > Compatibility::v0_3) webhook.part_bytes = kUsualPartBytes;
   }
   if (webhook.run.empty() || wanted.after || wanted.skips_to_now) {
     webhook.run = random_id();
@@ -168,7 +169,8 @@ HandlerResult put_webhook(const ServedDatabase& served, const HttpRequest& reque
     co_return fail(ErrorCode::limit_exceeded,
                    "There are " + std::to_string(kMaxWebhooks) + " webhooks. Delete one first.");
   }
-  const Webhook webhook = changed_webhook(before, *wanted, page->through);
+  const Webhook webhook =
+      changed_webhook(before, *wanted, page->through, served.limits.core.compatibility);
   const FeedPosition position = webhook.run == before.run
                                     ? known_state(*served.webhooks, *page, before).progress.position
                                     : webhook.start;

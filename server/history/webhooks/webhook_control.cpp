@@ -8,7 +8,7 @@ namespace quorate {
 
 boost::asio::awaitable<Result<void>> WebhookControl::announce(Deadline deadline,
                                                               std::string request_id) {
-  if (database_ == kMainDatabase) co_return Result<void>();
+  if (directory_ == nullptr) co_return Result<void>();
   const std::optional<DatabaseInfo> known = directory_->known_database(database_);
   if (known && known->has_webhooks) co_return Result<void>();
   // The server makes this change itself, because an admin of one database may not.

@@ -7,7 +7,7 @@ namespace quorate {
 
 class WebhookControl {
  public:
-  // The dispatcher and the directory must outlive its use. For `main`, the directory may be null.
+  // The dispatcher and the directory must outlive its use. Without one, nothing is announced.
   WebhookControl(WebhookDispatcher& dispatcher, DatabaseDirectory* directory, DatabaseId database)
       : dispatcher_(dispatcher), directory_(directory), database_(database) {}
 

@@ -22,9 +22,8 @@ namespace {
 
 using boost::asio::awaitable;
 
-constexpr std::chrono::seconds kNewsTime{10};
-// Each read opens the database, so the webhooks of others than `main` all but wait to be woken.
-constexpr std::chrono::hours kClosingNewsTime{24};
+// Each read opens the database, so webhooks all but wait to be woken.
+constexpr std::chrono::hours kNewsTime{24};
 // The requests in progress of all databases but `main`. Each takes a descriptor.
 constexpr std::size_t kMostSharedRequests = 256;
 constexpr std::chrono::milliseconds kCrowdedPause{500};
@@ -123,7 +122,6 @@ awaitable<void> WebhookDelivery::follow(std::uint64_t known_index) {
                         .subscription = &subscription,
                         .goal = known_index},
                        message_start);
-  const std::chrono::seconds news_time = hub.id() == kMainDatabase ? kNewsTime : kClosingNewsTime;
   SubscriberMemory::Charge charge(hub.pool().posting);
   for (bool has_delivered = false; !is_stopped_;) {
     if (std::chrono::steady_clock::now() < paused_until_) {
@@ -131,7 +129,7 @@ awaitable<void> WebhookDelivery::follow(std::uint64_t known_index) {
       continue;
     }
     if (message_.body.empty()) message_start = cursor.spot();
-    const Result<Step> step = co_await cursor.read(deadline_after(news_time));
+    const Result<Step> step = co_await cursor.read(deadline_after(kNewsTime));
     if (is_stopped_ || step == Step::stopped) co_return;
     if (cursor.is_damaged()) co_return give_up(step.error().message);
     // The dispatcher ends the webhooks of a deleted database.

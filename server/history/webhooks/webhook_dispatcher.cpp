@@ -136,7 +136,6 @@ void WebhookDispatcher::look_now(DatabaseId database) {
 
 void WebhookDispatcher::enqueue(const std::shared_ptr<WebhookSender>& sender) {
   if (std::exchange(sender->has_turn, true)) return;
-  if (sender->database() == kMainDatabase) return start_look(sender);
   due_.push_back(sender);
   start_looks();
 }

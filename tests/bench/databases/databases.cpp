@@ -23,6 +23,7 @@ constexpr auto kDatabasesParts =
     std::to_array<DatabasesPart>({{"many", measure_many},
                                   {"inserts", measure_spread_inserts},
                                   {"transfers", measure_spread_transfers},
+                                  {"tenants", measure_tenants},
                                   {"lock", measure_held_lock},
                                   {"vacuum", measure_vacuum},
                                   {"repair", measure_repair}});

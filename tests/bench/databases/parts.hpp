@@ -30,6 +30,9 @@ void measure_many(const BenchOptions& options, GoalRows& rows);
 void measure_spread_inserts(const BenchOptions& options, GoalRows& rows);
 void measure_spread_transfers(const BenchOptions& options, GoalRows& rows);
 
+// The latency of one database while another gets all that a client can send.
+void measure_tenants(const BenchOptions& options, GoalRows& rows);
+
 // The latency of writes to some databases while another one is busy.
 void measure_held_lock(const BenchOptions& options, GoalRows& rows);
 void measure_vacuum(const BenchOptions& options, GoalRows& rows);

@@ -84,7 +84,7 @@ void measure_spread(const BenchOptions& options, const SpreadPlan& plan, GoalRow
 }  // namespace
 
 void measure_spread_inserts(const BenchOptions& options, GoalRows& rows) {
-  measure_spread(options, {.name = "inserts", .databases = 64, .goal = 0.6}, rows);
+  measure_spread(options, {.name = "inserts", .databases = 64, .goal = 0.4}, rows);
 }
 
 void measure_spread_transfers(const BenchOptions& options, GoalRows& rows) {

@@ -11,8 +11,6 @@
 #include <string>
 #include <utility>
 
-#include "tests/bench/child_process.hpp"
-
 namespace quorate::bench {
 namespace {
 
@@ -71,8 +69,8 @@ awaitable<void> relay(tcp::acceptor acceptor, std::uint16_t port, std::chrono::m
 
 std::uint16_t DelayedLinks::to(std::uint16_t port) {
   if (delay_.count() == 0) return port;
-  const std::uint16_t entry = free_port();
-  tcp::acceptor acceptor(context_, {boost::asio::ip::address_v4::loopback(), entry});
+  tcp::acceptor acceptor(context_, {boost::asio::ip::address_v4::loopback(), 0});
+  const std::uint16_t entry = acceptor.local_endpoint().port();
   co_spawn(context_, relay(std::move(acceptor), port, delay_), boost::asio::detached);
   return entry;
 }

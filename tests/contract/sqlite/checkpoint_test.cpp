@@ -62,7 +62,7 @@ struct Watch {
 TEST_CASE(
     "sqlite: no checkpoint begins beside the writer while the writer may start the log over") {
   const Watch watch;
-  for (std::uint64_t transactions = 1; transactions <= 4; ++transactions) {
+  for (std::uint64_t transactions = 1; transactions <= 5; ++transactions) {
     TestEngine engine("sqlite");
     engine.detach_follower();
     engine.apply({"CREATE TABLE t (a)"});
@@ -83,8 +83,10 @@ TEST_CASE("sqlite: the writer does not wait while a huge transaction is copied f
   TestEngine engine("sqlite");
   engine.detach_follower();
   engine.apply({"CREATE TABLE t (a)"});
+  engine.apply({"INSERT INTO t VALUES (randomblob(40000000)), (randomblob(40000000))"});
   const int before = begun_beside_writer;
-  engine.apply({"INSERT INTO t VALUES (zeroblob(40000000)), (zeroblob(40000000))"});
+  // New pages would bypass the log.
+  engine.apply({"UPDATE t SET a = zeroblob(40000000)"});
   const std::filesystem::path log = engine.file().string() + "-wal";
   for (int checks = 0; checks < 6'000 && std::filesystem::file_size(log) != 0; ++checks) {
     std::this_thread::sleep_for(std::chrono::milliseconds(10));

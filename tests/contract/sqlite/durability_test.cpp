@@ -329,12 +329,13 @@ TEST_CASE("sqlite: a large database has a longer write-ahead log, which has a li
   engine.detach_follower();
   engine.apply({"CREATE TABLE t (a)"});
   std::uintmax_t longest = 0;
-  for (int i = 0; i < 400; ++i) {
-    engine.apply({"INSERT INTO t VALUES (zeroblob(1000000))"});
+  // Larger rows would bypass the log.
+  for (int i = 0; i < 800; ++i) {
+    engine.apply({"INSERT INTO t VALUES (zeroblob(500000))"});
     longest = std::max(longest, fs::file_size(engine.file().string() + "-wal"));
   }
   CHECK(longest > WriteAheadLog::kLeastLimitPages * 4'120UL);
-  CHECK(longest < most_log_bytes(WriteAheadLog::kMostLimitPages, 1'000'000));
+  CHECK(longest < most_log_bytes(WriteAheadLog::kMostLimitPages, 500'000));
 }
 
 TEST_CASE("sqlite: what is no database is not opened") {

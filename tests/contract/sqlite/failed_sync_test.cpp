@@ -55,6 +55,22 @@ TEST_CASE(
   expect_value(engine->flush());
 }
 
+TEST_CASE("sqlite: pages that bypass the write-ahead log are not committed after a failed sync") {
+  TestEngine engine(either_sqlite());
+  engine.detach_follower();
+  engine.apply({"CREATE TABLE t (a)"});
+  expect_value(engine->prepare(batch({"INSERT INTO t VALUES (randomblob(2000000))"}), {}));
+  const std::string changes = expect_value(engine->changes(4'000'000)).bytes;
+  disk_refuses = true;
+  const Result<void> applied = engine->apply(changes);
+  disk_refuses = false;
+  REQUIRE_FALSE(applied);
+  CHECK(applied.error().code == ErrorCode::io_error);
+  engine.reopen();
+  apply_changes(*engine, {changes}, {2, 1});
+  CHECK(engine.value("SELECT length(hex(a)) FROM t") == integer(4'000'000));
+}
+
 TEST_CASE("plain: a database that may not have been synced at its creation is synced when opened") {
   const TemporaryDirectory directory;
   const fs::path file = directory.path() / "data.db";

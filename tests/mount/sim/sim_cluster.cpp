@@ -39,7 +39,7 @@ HandlerResult route(const ServedDatabase& served, const HttpRequest& request) {
   if (request.path.ends_with("/volume/query")) return post_volume_query(served, request);
   if (request.path.ends_with("/pages")) return post_pages(served, request);
   if (request.path.ends_with("/query")) return post_pages_query(served, request);
-  return put_owner(served, request);
+  return put_lease(served, request);
 }
 
 WriteOptions within(std::int64_t time_us) {

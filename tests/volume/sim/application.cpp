@@ -64,6 +64,8 @@ void Application::acknowledge(std::size_t thread) {
   if (!stage_.plan.calls_wait) {
     // The relay may be slow, and is not frozen with the command.
     if (random().chance(200)) sleep_us(random().between(0, 500 * kMs));
+    // Some threads expect others to share their commit, often in vain.
+    gate_->expect_responses(thread + 1);
     const std::uint64_t ticket = gate_->take_ticket();
     while (!gate_->lets_pass(ticket, std::chrono::seconds(1))) sleep_us(20 * kMs);
     if (start_ != stage_.starts) violate("a former owner sends a response");

@@ -22,6 +22,13 @@ void Life::begin_call(std::size_t thread, const Digest& state_after) {
   calls_.at(thread).push_back({.state_after = state_after, .time = {.first = next_tick()}});
 }
 
+void Life::end_call(std::size_t thread) {
+  const Tick now = next_tick();
+  std::vector<Call>& calls = calls_.at(thread);
+  for (auto call = calls.rbegin(); call != calls.rend() && call->time.last == kNotYet; ++call)
+    call->time.last = now;
+}
+
 void Life::acknowledge(std::size_t thread) {
   Tick& acknowledged_at = calls_.at(thread).back().acknowledged_at;
   acknowledged_at = std::min(acknowledged_at, next_tick());

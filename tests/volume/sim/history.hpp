@@ -27,9 +27,10 @@ class Life {
  public:
   Life(std::uint64_t epoch, const Fingerprints& found);
 
-  // Each thread makes one call at a time, which takes effect at some instant in between.
+  // Each thread makes one call at a time, which takes effect at some instant in between. A call
+  // that makes several changes begins once for each.
   void begin_call(std::size_t thread, const Digest& state_after);
-  void end_call(std::size_t thread) { calls_.at(thread).back().time.last = next_tick(); }
+  void end_call(std::size_t thread);
   // The thread's last call must survive from now on, even if the next life has already begun.
   void acknowledge(std::size_t thread);
 

@@ -1,6 +1,9 @@
 #include "tests/volume/sim/sqlite_actions.hpp"
 
-#include "clients/fuse/wal_format.hpp"
+#include <map>
+
+#include "clients/volume/kernel/rollback_journal.hpp"
+#include "engines/sqlite/pages/wal_format.hpp"
 
 namespace quorate::volume::simulation {
 namespace {
@@ -28,24 +31,51 @@ std::string new_wal_header() {
   return big_endian_words(words) + big_endian_words({first, second});
 }
 
-void write_transaction(Worker& worker, bool ends_blank) {
-  Worker::OpenFile database = worker.open(worker.own_name("app.db"));
-  Worker::OpenFile wal = worker.open(worker.own_name("app.db-wal"));
-  worker.truncate(wal, 0);
-  const std::string header = new_wal_header();
-  worker.write(wal, 0, header);
+// Changes a few bytes of the database's first pages. Returns them, by their offsets.
+std::map<std::size_t, std::string> write_frames(Worker& worker, Worker::OpenFile& wal,
+                                                std::string database, bool ends_blank) {
+  const std::string header = wal.model->bytes.substr(0, kWalHeaderBytes);
   std::string valid = header.substr(kWalHeaderBytes - kFrameHeaderBytes);
+  database += noise(3UL * kSimulatedWal.page_bytes);
+  std::map<std::size_t, std::string> pages;
   const auto frames = static_cast<std::uint32_t>(random().between(1, 3));
   for (std::uint32_t frame = 0; frame < frames; ++frame) {
     const bool is_commit = frame + 1 == frames;
-    const std::string blank = big_endian_words({frame + 1, is_commit ? frames : 0, 0, 0, 0, 0});
-    const std::string page = noise(kSimulatedWal.page_bytes);
+    const auto number = static_cast<std::uint32_t>(random().between(1, 3));
+    const std::string blank = big_endian_words({number, is_commit ? 3U : 0U, 0, 0, 0, 0});
+    const std::size_t home = std::size_t{number - 1} * kSimulatedWal.page_bytes;
+    database.replace(home + random().between(0, 4'000), 20, noise(20));
+    const std::string& page = pages[home] = database.substr(home, kSimulatedWal.page_bytes);
     valid = mount::valid_frame_header(header, valid, std::string(blank).append(page));
     worker.write(wal, kSimulatedWal.offset_of(frame), is_commit && ends_blank ? blank : valid);
     wal.model->write(kSimulatedWal.offset_of(frame), valid);
     worker.write(wal, kSimulatedWal.page_of(frame).begin, page);
   }
   worker.acknowledge();
+  return pages;
+}
+
+// One write makes two changes: it replaces the header, and then drops the old frames.
+void restart_wal(Worker& worker, Worker::OpenFile& wal) {
+  const std::string header = new_wal_header();
+  wal.model->write(0, header);
+  worker.expect_halfway();
+  if (const std::size_t size = wal.model->bytes.size(); size > kBlockBytes)
+    wal.model->write(kBlockBytes, std::string(size - kBlockBytes, '\0'));
+  worker.write(wal, 0, header);
+}
+
+void write_transaction(Worker& worker, bool ends_blank) {
+  Worker::OpenFile database = worker.open(worker.own_name("app.db"));
+  Worker::OpenFile wal = worker.open(worker.own_name("app.db-wal"));
+  worker.truncate(wal, 0);
+  worker.write(wal, 0, new_wal_header());
+  const auto pages = write_frames(worker, wal, database.model->bytes, ends_blank);
+  if (!ends_blank && random().chance(500)) {
+    for (const auto& [home, page] : pages) worker.write(database, home, page);
+    restart_wal(worker, wal);
+    write_frames(worker, wal, database.model->bytes, false);
+  }
   worker.release(wal);
   worker.release(database);
 }
@@ -72,7 +102,22 @@ void commit_to_encrypted_wal(Worker& worker) {
 }
 
 void commit_by_journal_header(Worker& worker) {
-  commit_by_write(worker, "old.db-journal", noise(28));
+  if (random().chance(300)) return commit_by_write(worker, "old.db-journal", noise(28));
+  Worker::OpenFile database = worker.open(worker.own_name("old.db"));
+  Worker::OpenFile journal = worker.open(worker.own_name("old.db-journal"));
+  worker.write(journal, 0, big_endian_words({0, 0, 0, 1, 1, 512, 512}) + noise(996));
+  const bool has_super_journal = random().chance(400);
+  if (has_super_journal) worker.write(journal, 1'024 - kRollbackMagic.size(), kRollbackMagic);
+  worker.must([&] { return worker.calls.sync(journal.handle->inode); });
+  worker.write(journal, 0, big_endian_words({0xd9d505f9, 0x20a163d7, 1}));
+  worker.write(database, 0, noise(512));
+  worker.must([&] { return worker.calls.sync(database.handle->inode); });
+  // It is deleted now, on another file system.
+  if (has_super_journal) worker.acknowledge();
+  worker.write(journal, 0, std::string(random().between(1, 28), '\0'));
+  worker.acknowledge();
+  worker.release(journal);
+  worker.release(database);
 }
 
 void commit_without_journal(Worker& worker) {

@@ -28,6 +28,8 @@ class Worker {
   void must(const Call& make_call) {
     call([&] { application.expect(make_call()); });
   }
+  // Records that the next call passes through the model's present state.
+  void expect_halfway() { application.life().begin_call(thread_, fingerprint(files)); }
   void acknowledge() { application.acknowledge(thread_); }
 
   // Creates a missing file. One that ends in ".tmp" is local, and so not in the model.

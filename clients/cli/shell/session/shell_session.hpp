@@ -25,7 +25,7 @@ struct ShellSession {
   PrintOptions print = {};
   bool has_timer = false;
   // The release whose defaults .import has.
-  CompatRelease compat = CompatRelease::none;
+  Compatibility compat = kNewestCompatibility;
   // Set by .exit, which ends all shells.
   std::optional<int> exit_status = {};
   // Asks the user at a terminal, and returns true for yes.

@@ -30,7 +30,7 @@ fn main() {
 
 /// Progenitor knows one type for each body, and one for the errors of an operation. So this keeps
 /// JSON alone, makes each error a `Problem`, and leaves out what is for libSQL's clients and what
-/// takes neither JSON nor a file, such as `/v1/ingest`.
+/// takes text other than JSON, such as `/v1/ingest`.
 fn simplify(document: &mut Value) {
     for operations in document["paths"].as_mapping_mut().unwrap().values_mut() {
         let operations = operations.as_mapping_mut().unwrap();
@@ -45,10 +45,17 @@ fn simplify(document: &mut Value) {
 
 fn is_known(operation: &Value) -> bool {
     let content = operation.get("requestBody").map(|body| &body["content"]);
-    content.is_none_or(|types| types.get(JSON).or(types.get(FILE)).is_some())
+    content.is_none_or(|types| {
+        let is_one = types.as_mapping().unwrap().len() == 1;
+        types.get(JSON).is_some() || (is_one && types.get(FILE).is_some())
+    })
 }
 
 fn simplify_operation(operation: &mut Value) {
+    // Progenitor cannot read `params` of GET /v1/query. `bind` does the same.
+    if let Some(Value::Sequence(parameters)) = operation.get_mut("parameters") {
+        parameters.retain(|parameter| parameter.get("content").is_none());
+    }
     if let Some(body) = operation.get_mut("requestBody") {
         keep_json(body);
     }

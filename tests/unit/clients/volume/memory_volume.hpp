@@ -6,8 +6,10 @@
 #include <atomic>
 #include <map>
 #include <mutex>
+#include <stdexcept>
 
 #include "clients/volume/link/volume_link.hpp"
+#include "core/volumes/edit_script.hpp"
 
 namespace quorate::volume {
 
@@ -47,10 +49,12 @@ class MemoryVolume final : public VolumeLink {
     if (commit == nullptr) return StepOutcome{.state = state_};
     if (const Result<VolumeStep> valid = decode_volume_step(encode(step)); !valid)
       return fail(valid);
-    if (commits_until_takeover-- == 0) state_.owner = {};
+    if (commit->version == state_.version && commits_until_takeover-- == 0) state_.owner = {};
     if (commit->mount != state_.owner.mount)
       return StepOutcome{.verdict = StepOutcome::Verdict::other_owner, .state = state_};
     if (commit->version == state_.version) store(commit->changes);
+    if (commit->version_after() != state_.version)
+      return StepOutcome{.verdict = StepOutcome::Verdict::other_version, .state = state_};
     if (loses_response.exchange(false)) return fail(ErrorCode::no_leader, "lost", Outcome::unknown);
     return StepOutcome{.state = state_};
   }
@@ -68,7 +72,7 @@ class MemoryVolume final : public VolumeLink {
   }
 
   void store(const std::vector<Change>& changes) {
-    ++state_.version;
+    if (changes.empty()) ++state_.version;
     for (const Change& change : changes) {
       log_[++state_.version] = change;
       std::visit([this](const auto& row) { index(row); }, change);
@@ -76,6 +80,16 @@ class MemoryVolume final : public VolumeLink {
   }
   void supersede(std::uint64_t& version) { log_.erase(std::exchange(version, state_.version)); }
   void index(const BlockRow& row) { supersede(blocks_[row.place]); }
+  void index(const EditRow& edit) {
+    const BlockLookup lookup = [this](BlockPlace place) -> std::string_view {
+      if (!blocks_.contains(place)) return {};
+      return std::get<BlockRow>(log_.at(blocks_.at(place))).bytes;
+    };
+    BlockRow block{edit.place, std::string(lookup(edit.place))};
+    if (!apply_edit(edit, block.bytes, lookup)) throw std::logic_error("an edit does not fit");
+    log_[state_.version] = block;
+    index(block);
+  }
   void index(const NameRow& row) { supersede(names_[{row.directory, row.name}]); }
   void index(const CutRow& row) {
     const auto end = blocks_.lower_bound({row.inode, row.end});

@@ -3,6 +3,7 @@
 #include <doctest/doctest.h>
 #include <fcntl.h>
 
+#include "clients/volume/kernel/rollback_journal.hpp"
 #include "tests/unit/clients/volume/tree_host.hpp"
 
 namespace quorate::volume {
@@ -32,6 +33,12 @@ struct UncommittedCalls {
     set_field(page, kPageCountField, 4, pages);
     return page;
   }
+  static std::string begun_journal(std::uint32_t page_bytes) {
+    std::string header(kRollbackHeaderBytes, '\0');
+    set_field(header, 20, 4, 512);
+    set_field(header, 24, 4, page_bytes);
+    return header;
+  }
 
   MemoryVolume stored;
   TreeHost host{stored};
@@ -57,6 +64,54 @@ TEST_CASE_FIXTURE(UncommittedCalls, "A write to a database waits unless its jour
     CHECK_FALSE(calls->unlink(kRootInode, "a-journal").has_value());
   }
   CHECK(waits(*database, 200));
+}
+
+TEST_CASE_FIXTURE(UncommittedCalls, "A transaction with a rollback journal waits only at its end") {
+  constexpr std::uint32_t kThread = 7;
+  auto database = open("a", first_page(kRollbackJournal, 1));
+  const auto journal = open("a-journal", "");
+  CHECK_FALSE(waits(*journal, 0, begun_journal(512)));
+  CHECK_FALSE(calls->sync(database->inode).has_value());
+  CHECK(calls->sync(journal->inode, kThread).has_value());
+  CHECK_FALSE(calls->sync(kRootInode, kThread + 1).has_value());
+  CHECK(calls->sync(kRootInode, kThread).has_value());
+  CHECK_FALSE(calls->sync(kRootInode, kThread).has_value());
+  CHECK_FALSE(waits(*journal, 0, "\xd9\xd5\x05\xf9\x20\xa1\x63\xd7"));
+  CHECK(calls->sync(database->inode).has_value());
+  CHECK(calls->flush(*journal).has_value());
+  SUBCASE("the magic is cleared first") {
+    CHECK(waits(*journal, 0, std::string(12, '\0')));
+    CHECK_FALSE(calls->sync(database->inode).has_value());
+  }
+  SUBCASE("it commits by a super-journal") {
+    CHECK_FALSE(waits(*journal, 512, std::string("/elsewhere/b-mj1").append(kRollbackMagic)));
+    CHECK_FALSE(calls->sync(database->inode).has_value());
+  }
+  SUBCASE("its database is not in use") {
+    calls->release(std::exchange(database, nullptr));
+    CHECK_FALSE(calls->sync(journal->inode).has_value());
+    CHECK_FALSE(calls->flush(*journal).has_value());
+  }
+}
+
+TEST_CASE_FIXTURE(UncommittedCalls, "The copy of a database with a live journal can be flushed") {
+  const auto database = open("a", "");
+  const auto journal = open("a-journal", "");
+  CHECK_FALSE(waits(*journal, 0, begun_journal(512).replace(0, 8, kRollbackMagic)));
+  CHECK_FALSE(waits(*database, 0, first_page(kRollbackJournal, 1)));
+  CHECK_FALSE(calls->sync(journal->inode).has_value());
+  CHECK_FALSE(calls->sync(database->inode).has_value());
+  CHECK_FALSE(calls->flush(*database).has_value());
+}
+
+TEST_CASE_FIXTURE(UncommittedCalls, "A file that only has a journal's name can be flushed") {
+  const auto other = open("a", "");
+  const auto journal = open("a-journal", "");
+  for (const std::string& bytes : {std::string(40, 'x'), begun_journal(1)}) {
+    CHECK(waits(*journal, 0, bytes));
+    CHECK_FALSE(calls->sync(journal->inode).has_value());
+    CHECK_FALSE(calls->flush(*journal).has_value());
+  }
 }
 
 TEST_CASE_FIXTURE(UncommittedCalls, "A write to a database waits unless its WAL is live") {

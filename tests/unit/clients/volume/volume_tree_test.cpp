@@ -169,6 +169,14 @@ TEST_CASE_FIXTURE(TwoTreeHosts, "a damaged block of a volume is never shipped") 
   CHECK(volume.state().bytes == 0);
 }
 
+TEST_CASE_FIXTURE(TwoTreeHosts, "a read ends at a volume's damaged block that was just written") {
+  const InodeId local = first.make("tmp", S_IFREG);
+  REQUIRE(first.tree->write(local, kBlockBytes, "right"));
+  std::filesystem::resize_file(first.cache.files() / std::to_string(local), 0);
+  CHECK(first.tree->read(local, 0, 2 * kBlockBytes).error() == EIO);
+  CHECK(first.failure.error.code == ErrorCode::corrupt);
+}
+
 TEST_CASE("a volume's rows that form no tree are refused") {
   const InodeRow file{.id = 2, .mode = S_IFREG};
   const InodeRow upper{.id = 3, .mode = S_IFDIR};

@@ -1,4 +1,5 @@
 #include <doctest/doctest.h>
+#include <fcntl.h>
 
 #include <algorithm>
 #include <array>
@@ -8,7 +9,9 @@
 
 #include "clients/volume/kernel/blank_commits.hpp"
 #include "clients/volume/kernel/commit_frames.hpp"
+#include "clients/volume/kernel/sqlite_commits.hpp"
 #include "clients/volume/kernel/wal_mending.hpp"
+#include "tests/unit/clients/volume/tree_host.hpp"
 
 namespace quorate::volume {
 namespace {
@@ -195,6 +198,31 @@ TEST_CASE("Mending keeps blank commits and their successors, and nothing that is
   SUBCASE("after a restart") {
     wal.restart(2);
     CHECK(wal.end == 0);
+  }
+}
+
+TEST_CASE("A volume cuts a WAL only at a restart that makes all its frames invalid") {
+  for (const std::string_view kind : {"restart", "same header", "no header", "encrypted", "copy",
+                                      "no database", "frames first"}) {
+    CAPTURE(kind);
+    TrialWal wal;
+    wal.put(0, std::string(20, 'A'), kind == "encrypted" ? FrameSeal::foreign : FrameSeal::valid);
+    MemoryVolume stored;
+    TreeHost host(stored);
+    host.own();
+    SqliteCommits commits(*host.tree);
+    commits.open(host.put(kind == "no database" ? "b" : "a", ""), O_RDWR);
+    const auto use = commits.open(host.put("a-wal", wal.bytes), kind == "copy" ? O_WRONLY : O_RDWR);
+    if (kind != "same header") wal.restart(2);
+    if (kind == "no header") ++wal.bytes[kWalHeaderBytes - 1];
+    if (kind == "frames first") {
+      wal.put(19, "B");
+      const std::uint64_t at = kTrialLayout.offset_of(19);
+      REQUIRE(commits.write(use, at, wal.bytes.substr(at)).has_value());
+    }
+    REQUIRE(commits.write(use, 0, wal.bytes.substr(0, kWalHeaderBytes)).has_value());
+    if (kind == "restart") std::fill(wal.bytes.begin() + kBlockBytes, wal.bytes.end(), '\0');
+    CHECK((host.get("a-wal") == wal.bytes));
   }
 }
 

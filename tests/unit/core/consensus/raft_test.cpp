@@ -79,6 +79,34 @@ TEST_CASE("control: without asking a majority it does") {
   CHECK(confirms_read_alone(Rule::confirm_leadership_for_reads));
 }
 
+// Returns whether a candidate is elected by a vote that was given in the term before.
+bool counts_stale_vote(std::optional<Rule> broken) {
+  const std::vector<NodeId> voters{"a", "b", "c"};
+  Participant a({.id = "a", .broken = broken}, log_with(voters));
+  Participant b({.id = "b", .broken = broken}, log_with(voters));
+  b.step(Tick{.now = 1, .random = 1});
+  const auto reply_to = [&b](const std::vector<RaftMessage>& requests) {
+    const auto request = std::ranges::find(requests, "b", &RaftMessage::to);
+    REQUIRE(request != requests.end());
+    return b.step(Received{*request}).at(0);
+  };
+  const RaftMessage pre_vote = reply_to(a.step(Tick{.now = 1, .random = 1}));
+  RaftMessage vote = reply_to(a.step(Received{pre_vote}));
+  auto& reply = std::get<VoteReply>(vote.body);
+  REQUIRE(reply.granted);
+  reply.request_term = --reply.term;
+  a.step(Received{vote});
+  return a.raft.role() == Role::leader;
+}
+
+TEST_CASE("a vote of an earlier term elects nobody") {
+  CHECK_FALSE(counts_stale_vote(std::nullopt));
+}
+
+TEST_CASE("control: without dropping stale replies it does") {
+  CHECK(counts_stale_vote(Rule::drop_stale_replies));
+}
+
 // Three voters, of which a leads.
 struct Trio {
   Trio() {
@@ -142,6 +170,49 @@ TEST_CASE_FIXTURE(Trio,
     propose();
   }
   CHECK(lag() == 0);
+  CHECK(a.committed == a.raft.log().last_index());
+}
+
+TEST_CASE_FIXTURE(Trio, "followers hear of an unhurried commit later, unless somebody needs it") {
+  const Proposal unhurried{.term = a.raft.term(), .payload = nothing(), .is_unhurried = true};
+  tell_leader(unhurried);
+  tell_leader(unhurried);
+  REQUIRE(a.committed == a.raft.log().last_index());
+  tell_leader(Tick{.now = start + times.commit_notice_us});
+  REQUIRE(b.committed + 1 == a.committed);
+  REQUIRE(lag() == 1);
+
+  SUBCASE("when no more come") {
+    REQUIRE(a.raft.next_deadline() == start + times.spare_interval_us);
+    tell_leader(Tick{.now = a.raft.next_deadline()});
+  }
+  SUBCASE("at once if it is awaited") {
+    Proposal awaited = unhurried;
+    awaited.is_awaited = true;
+    tell_leader(awaited);
+  }
+  SUBCASE("at once for a linearizable read") {
+    tell_leader(ReadRequest{});
+  }
+  SUBCASE("as soon as usual with another entry among them") {
+    propose();
+    tell_leader(unhurried);
+    tell_leader(Tick{.now = start + 2 * times.commit_notice_us});
+  }
+  CHECK(b.committed == a.committed);
+  CHECK(c.committed == a.committed);
+}
+
+TEST_CASE_FIXTURE(Trio, "a follower that hangs delays only one unhurried commit") {
+  const Proposal unhurried{.term = a.raft.term(), .payload = nothing(), .is_unhurried = true};
+  tell_leader(unhurried);
+  b_hangs = true;
+  tell_leader(unhurried);
+  REQUIRE(a.committed + 1 == a.raft.log().last_index());
+  REQUIRE(a.raft.next_deadline() == start + times.spare_interval_us);
+  tell_leader(Tick{.now = a.raft.next_deadline()});
+  CHECK(a.committed == a.raft.log().last_index());
+  tell_leader(unhurried);
   CHECK(a.committed == a.raft.log().last_index());
 }
 

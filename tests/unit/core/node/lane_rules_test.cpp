@@ -11,7 +11,7 @@ struct PairWithTenant : NodePair {
   explicit PairWithTenant(std::optional<Rule> broken) : NodePair(broken) {
     // The upgrade needs a report from b.
     wait(150'000);
-    executor.run_later();
+    lanes.run_later();
     settle();
     database = 7;
     ask(CatalogCall{{.id = database, .name = "shop"}});
@@ -57,6 +57,9 @@ struct PairWithTenant : NodePair {
 
 bool builds_on_stale_copy(std::optional<Rule> broken) {
   PairWithTenant pair(broken);
+  // Otherwise, b would get the leadership.
+  pair.b->announce_stop();
+  pair.settle();
   pair.wait();
   pair.insert(1);
   pair.work();
@@ -109,10 +112,11 @@ TEST_CASE("a copy of a forwarded write is recognized after its database was clos
   CHECK(runs_copy_again(Rule::keep_outcomes_when_closed));
 }
 
-bool overtakes_change_of_mode(std::optional<Rule> broken) {
-  PairWithTenant pair(broken);
+TEST_CASE("a database has a new mode before main, which is busy, has applied it") {
+  PairWithTenant pair({});
   pair.ask(ModeCall{ConsistencyMode::dual_write});
-  pair.work();
+  const Index before = pair.a->consensus_view().last_index;
+  for (pair.work(); pair.a->consensus_view().last_index == before; pair.work()) pair.deliver();
   pair.is_writer_busy = true;
   pair.settle();
   const Index changed = pair.a->consensus_view().last_index;
@@ -124,15 +128,8 @@ bool overtakes_change_of_mode(std::optional<Rule> broken) {
                                  if (reached) seen = pair.a->mode();
                                });
   pair.settle();
-  pair.is_writer_busy = false;
-  pair.settle();
-  REQUIRE(seen.has_value());
-  return seen != ConsistencyMode::dual_write;
-}
-
-TEST_CASE("a database passes a change of the mode only once main has applied it") {
-  CHECK_FALSE(overtakes_change_of_mode({}));
-  CHECK(overtakes_change_of_mode(Rule::follow_cluster_entries));
+  CHECK(seen == ConsistencyMode::dual_write);
+  CHECK(pair.a->applied_index() < changed);
 }
 
 TEST_CASE("a write that asks for dual_write gets it, although the mode changes under its batch") {

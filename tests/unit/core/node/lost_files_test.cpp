@@ -20,7 +20,7 @@ TEST_CASE("what a node had applied before it lost its files says nothing of it n
   const auto report = [&](Index applied) {
     node->receive(
         {.from = "b", .to = "a", .body = AppliedReport{.applied = {.index = applied, .term = 1}}});
-    executor.run();
+    executor.run_later();
     const auto& reports = node->view().reports;
     REQUIRE(reports.contains("b"));
     return reports.at("b").applied.index;

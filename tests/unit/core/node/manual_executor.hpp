@@ -27,12 +27,6 @@ class ManualExecutor final : public Executor {
     (*task)();
     return true;
   }
-  // As if the task that was posted last belonged to a faster thread.
-  void run_newest() {
-    tasks_.push_front(std::move(tasks_.back()));
-    tasks_.pop_back();
-    run_one();
-  }
   void run() {
     while (run_one()) {
     }

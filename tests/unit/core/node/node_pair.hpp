@@ -70,13 +70,14 @@ class NodePair : public NodeFixture {
   }
   // Also delivers messages, until there are no more. b never hears that it should take over.
   void settle() {
-    for (work(); !transport.messages.empty(); work()) {
-      for (Message& message : std::exchange(transport.messages, {})) {
-        const auto* raft = std::get_if<RaftBody>(&message.body);
-        if (raft != nullptr && std::holds_alternative<TimeoutNow>(*raft)) continue;
-        DbNode& receiver = message.to == "a" ? *a : *b;
-        receiver.receive(std::move(message));
-      }
+    for (work(); !transport.messages.empty(); work()) deliver();
+  }
+  void deliver() {
+    for (Message& message : std::exchange(transport.messages, {})) {
+      const auto* raft = std::get_if<RaftBody>(&message.body);
+      if (raft != nullptr && std::holds_alternative<TimeoutNow>(*raft)) continue;
+      DbNode& receiver = message.to == "a" ? *a : *b;
+      receiver.receive(std::move(message));
     }
   }
   // Number of entries in a's log that it has not applied.

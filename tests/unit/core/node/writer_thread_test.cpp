@@ -86,9 +86,9 @@ TEST_CASE("the consensus never waits for the writer's work on the database") {
   };
   (*node)->start();
   const auto deadline = std::chrono::steady_clock::now() + kTimeout;
-  while (!(*node)->leads() && std::chrono::steady_clock::now() < deadline)
+  while ((*node)->applied_index() == 0 && std::chrono::steady_clock::now() < deadline)
     std::this_thread::yield();
-  REQUIRE((*node)->leads());
+  REQUIRE((*node)->applied_index() != 0);
   std::vector<std::future<bool>> answers;
   for (int i = 1; i <= 5; ++i) {
     auto answer = std::make_shared<std::promise<bool>>();

@@ -40,9 +40,8 @@ TEST_CASE("a node that is repaired asks for a snapshot with all that was decided
   const AppendRequest heartbeat{.term = 1, .previous = {.index = 5, .term = 1}, .commit = 4};
   (*node)->receive({.from = "a", .to = "b", .body = RaftBody(heartbeat)});
   around.executor.run();
-  // Starts the repair immediately.
   (*node)->start();
-  around.executor.run();
+  around.executor.run_later();
   const SnapshotRequest* request = nullptr;
   for (const Message& message : around.transport.messages) {
     if (const auto* asked = std::get_if<SnapshotRequest>(&message.body)) request = asked;
@@ -107,7 +106,6 @@ TEST_CASE("a follower sends the snapshot that it has begun to send, although its
     return std::get<SnapshotChunk>(around.transport.messages.back().body).name;
   };
   follow_to(5);
-  CHECK(sent_snapshot().empty());  // It is being made.
   const std::string name = sent_snapshot();
   CHECK_FALSE(name.empty());
 

@@ -2,6 +2,7 @@
 #include <doctest/doctest.h>
 
 #include "core/catalog/catalog.hpp"
+#include "core/volumes/volume_limit.hpp"
 #include "tests/fuzz/sample_volume_messages.hpp"
 
 namespace quorate::volume {
@@ -75,6 +76,24 @@ TEST_CASE("a catalog has the format of release 0.4 unless it has a volume") {
   CHECK(change_to({.kind = CatalogChange::Kind::update, .id = 1, .is_volume = true}) == 2);
   CHECK(change_to({.kind = CatalogChange::Kind::update, .id = 1, .is_volume = false}) == 1);
   CHECK(change_to({.kind = CatalogChange::Kind::drop, .id = 2}) == 0);
+}
+
+TEST_CASE("only a commit may have edits, and not too many") {
+  std::vector<Change> edits(kMaxCommitEdits, EditRow{{2, 3}, 4, "script"});
+  CHECK(std::get<CommitStep>(decode_volume_step(encoded_commit_of(edits)).value().action).changes ==
+        edits);
+  CHECK_FALSE(decode_volume_reply(encode(VolumeReply{.changes = {edits.front()}})));
+  edits.push_back(edits.front());
+  CHECK_FALSE(decode_volume_step(encoded_commit_of(edits)));
+}
+
+TEST_CASE("the limit of a volume cannot be lowered so far that its commits fail") {
+  constexpr std::uint64_t kLarge = 6ULL << 30;
+  CHECK_FALSE(check_new_limit({.bytes = kLarge, .is_volume = true}, kLarge / 4));
+  CHECK(check_new_limit({.bytes = kLarge, .is_volume = true}, kLarge / 3));
+  CHECK(check_new_limit({.bytes = kLarge, .is_volume = true}, 0));
+  CHECK(check_new_limit({.bytes = 1 << 20, .is_volume = true}, 1));
+  CHECK(check_new_limit({.bytes = kLarge}, 1));
 }
 
 TEST_CASE("the limit of a volume also bounds its file") {

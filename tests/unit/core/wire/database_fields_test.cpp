@@ -84,7 +84,7 @@ TEST_CASE("the format of release 0.4 has nothing about volumes") {
   const Call call{.body = MountsCall{.report = MountReport{.id = 1, .volume = 2}}};
   for (const bool knows : {false, true}) {
     const std::uint8_t version = knows ? 21 : 20;
-    CHECK(std::get<AppliedReport>(passed_on(AppliedReport{}, version).body).knows_volumes == knows);
+    CHECK(std::get<AppliedReport>(passed_on(AppliedReport{}, version).body).knows_state == knows);
     const auto passed = std::get<Call>(passed_on(call, version).body);
     CHECK(std::get<MountsCall>(passed.body).report->volume == (knows ? 2 : 0));
   }

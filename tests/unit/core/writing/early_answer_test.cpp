@@ -14,21 +14,24 @@ std::size_t rows_after_insert(std::optional<Rule> broken) {
   ManualExecutor& executor = surroundings.executor;
   const auto node = surroundings.start(broken);
   REQUIRE(surroundings.write(*node, "CREATE TABLE t (id INTEGER PRIMARY KEY)"));
-  std::optional<Result<WriteReceipt>> written;
-  surroundings.submit(*node, "INSERT INTO t (id) VALUES (1)", written);
-  while (!written && executor.run_one()) {
-  }
-  REQUIRE(written);
-  REQUIRE(*written);
-  CHECK(node->applied_index() < (*written)->index);
-
+  Index written = 0;
   std::optional<Result<QueryResponse>> found;
-  node->reads().query(kMainDatabase, {.sql = "SELECT id FROM t", .parameters = {}}, 0,
-                      executor.time_us + 10'000'000,
-                      [&found](Result<QueryResponse> answer) { found = std::move(answer); });
-  executor.run_newest();
+  const std::int64_t deadline_us = executor.time_us + 10'000'000;
+  const auto read = [&](Result<WriteReceipt> receipt) {
+    written = receipt.value().index;
+    CHECK(node->applied_index() < written);
+    node->reads().query(kMainDatabase, {.sql = "SELECT id FROM t", .parameters = {}}, 0,
+                        deadline_us,
+                        [&found](Result<QueryResponse> answer) { found = std::move(answer); });
+    // The other threads are faster than the lane, which is in this call.
+    executor.run();
+  };
+  node->submit(
+      {.transaction = {.id = "1", .statements = {{.sql = "INSERT INTO t (id) VALUES (1)"}}},
+       .deadline_us = deadline_us,
+       .done = read});
   executor.run();
-  CHECK(node->applied_index() == (*written)->index);
+  CHECK(node->applied_index() == written);
   REQUIRE(found);
   REQUIRE(*found);
   return (*found)->result.rows.size();

@@ -12,7 +12,7 @@ TEST_CASE("the schema stays as it is while another node runs another version of 
     node->receive({.from = "b",
                    .to = "a",
                    .body = AppliedReport{.applied = {.index = 1}, .engine_version = version}});
-    surroundings.executor.run();
+    surroundings.executor.run_later();
   };
   REQUIRE(write("CREATE TABLE t (id INTEGER PRIMARY KEY)"));
   hear_of("2");

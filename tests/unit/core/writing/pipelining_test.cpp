@@ -120,14 +120,14 @@ bool survives_refused_batch(std::optional<Rule> broken) {
   pair.wait(timeout_us / 2);
   // The follower's reply keeps the leader from stepping down.
   pair.consensus.run_later();
+  pair.lanes.run_later();
   pair.settle();
   pair.insert(1);
   pair.executor.run();
+  pair.insert(2);
   pair.consensus.run();
   pair.wait(timeout_us / 2 + 10'000);
   pair.consensus.run_later();
-  pair.insert(2);
-  pair.executor.run_newest();
   pair.settle();
   return !pair.observer.down;
 }

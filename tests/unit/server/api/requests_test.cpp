@@ -163,9 +163,9 @@ TEST_CASE("a query has the defaults of its documentation") {
   CHECK(request->consistency == ReadConsistency::linearizable);
   CHECK(request->min_index == 0);
   CHECK(request->shape == RowShape::arrays);
-  CHECK(request->timeout == kLimits.default_timeout);
-  CHECK(request->query.max_rows == kLimits.result_rows);
-  CHECK(request->query.max_bytes == kLimits.result_bytes);
+  CHECK(request->timeout == *kLimits.default_timeout);
+  CHECK(request->query.max_rows == *kLimits.result_rows);
+  CHECK(request->query.max_bytes == *kLimits.result_bytes);
 }
 
 TEST_CASE("a query in a URL means the same as one in a body") {

@@ -47,7 +47,7 @@ TEST_CASE("backup: the needed log moves on while the batches of two databases al
     CHECK(log.writes.all_after() == shop - 1);
     CHECK(log.writes.all_after(kMainDatabase) == log.writes.end());
   }
-  CHECK_FALSE(log.writes.take_loss());
+  CHECK(log.writes.take_losses().empty());
 }
 
 TEST_CASE("backup: a new term ends batches, but the chunks of a restore stay needed") {
@@ -62,16 +62,16 @@ TEST_CASE("backup: a new term ends batches, but the chunks of a restore stay nee
   log.writes.forget_abandoned(2L * 3'600'000);
   CHECK(log.writes.all_after() == log.writes.end());
   log.add(kBlog, EntryKind::restore, encode(RestoreRecord{.end = RestoreEnd{.is_base = true}}, 0));
-  CHECK(log.writes.take_loss());
+  CHECK(log.writes.take_losses().contains(kBlog));
 }
 
 TEST_CASE("backup: a batch that began before the backup's log asks for a snapshot") {
   FollowedLog log;
   log.writes.resume_at(40);
   log.part(kShop, 3, false);
-  CHECK_FALSE(log.writes.take_loss());
+  CHECK(log.writes.take_losses().empty());
   log.part(kShop, 4, true);
-  CHECK(log.writes.take_loss());
+  CHECK(log.writes.take_losses().contains(kShop));
 }
 
 TEST_CASE("backup: the digest of main ignores other databases, and needs a whole batch") {
@@ -81,7 +81,7 @@ TEST_CASE("backup: the digest of main ignores other databases, and needs a whole
   const Entry last = log.part(kMainDatabase, 1, true);
   const auto digest_after = [](const std::vector<Entry>& entries) {
     ContentChain chain;
-    chain.begin_at({});
+    chain.begin_at(0, {});
     for (const Entry& entry : entries) REQUIRE(chain.take(entry));
     return chain.digest();
   };

@@ -56,6 +56,28 @@ TEST_CASE("a frame that is too long or damaged is an error, and announcing one c
   CHECK(patient.prepare().size() <= 1024UL * 1024);
 }
 
+TEST_CASE("the buffer of a long frame is kept for the next one, but not for heartbeats alone") {
+  FrameReader reader(4'000'000);
+  const auto pass = [&reader](const std::string& payload) {
+    reader.append(frame(payload));
+    CHECK(read_all(reader).size() == 1);
+  };
+  pass(std::string(3'000'000, 'a'));
+  pass("heartbeat");
+  CHECK(reader.prepare().size() > 3'000'000);
+  for (int i = 0; i < 100; ++i) pass("heartbeat");
+  CHECK(reader.prepare().size() < 1'000'000);
+}
+
+TEST_CASE("a frame that was sent in part continues at the next byte") {
+  const std::string whole = frame("payload");
+  for (std::size_t sent = 1; sent < whole.size(); ++sent) {
+    PeerSendQueue queue(PeerLimits{});
+    queue.put_rest(frame_head("payload"), "payload", sent);
+    CHECK(queue.take().at(0).head == whole.substr(sent));
+  }
+}
+
 TEST_CASE("controls come back as they went, and nothing else passes") {
   const std::string hosted_nodes = encode(PeerControl(HostedNodesUpdate{.nodes = {"w1", "w2"}}));
   const std::string goodbye = encode(PeerControl(Goodbye{.code = "c", .detail = "d"}));

@@ -1,0 +1,58 @@
+#include "core/lanes/lane_role.hpp"
+
+#include "core/catalog/database_meta.hpp"
+
+namespace quorate {
+
+// The empty database that takes the place of unusable files is older than the catalog requires,
+// unless the log still has all that they held.
+Result<void> LaneRole::open_files(OpenedLane& opened) {
+  // Read first: a later checkpoint requires more of the files, and never less.
+  opened.start.log_base = host_.checkpoints.index();
+  opened.replica.may_defer = true;
+  Result<void> done = open_own_files(opened);
+  if (done || !is_fault_of_files(done.error())) return done;
+  opened.replica.snapshots.reset();
+  opened.replica.engine.reset();
+  host_.listener.on_lane_down(opened.record.info, NodeState::quarantined, done.error());
+  if (auto moved = host_.store.set_aside(opened.record.info.id); !moved) return moved;
+  return open_own_files(opened);
+}
+
+Result<void> LaneRole::open_own_files(OpenedLane& opened) const {
+  auto files = host_.store.open(opened.record.info.id);
+  if (!files) return fail(files);
+  ReplicatedEngine& engine = *files->engine;
+  opened.replica.engine = std::move(files->engine);
+  opened.replica.snapshots = std::move(files->snapshots);
+  auto meta = engine.read_meta();
+  const auto members = host_.consensus.view().membership;
+  if (!meta && is_fault_of_files(meta.error()) && engine.get_version().index != 0 &&
+      is_only_data_node(members ? *members : host_.catalog.cluster()->membership,
+                        host_.node.id())) {
+    // The engine may be able to mend its state.
+    if (auto mended = engine.trust_content(); !mended && !is_fault_of_files(mended.error()))
+      return mended;
+    meta = engine.read_meta();
+    opened.lacks_meta = !meta && is_fault_of_files(meta.error());
+    if (opened.lacks_meta) return {};
+  }
+  if (!meta) return fail(meta);
+  const ClusterMeta first = first_meta(host_.node.cluster_id(), host_.node.id(), opened.record);
+  if (*meta && (*meta)->cluster_id == first.cluster_id) return {};
+  const Result<bool> is_new = *meta ? false : engine.is_empty();
+  if (!is_new) return fail(is_new);
+  if (!*is_new) return fail(ErrorCode::corrupt, "Its files are those of another database.");
+  return engine.write_meta(first);
+}
+
+void LaneRole::report(const NodeRuntime& node, const LaneParts& lane) {
+  const NodeId& leader = lane.cluster.leadership.leader;
+  if (leader.empty() || leader == node.id()) return;
+  node.send(leader, AppliedReport{.applied = lane.cluster.applied,
+                                  .state = lane.health.state(),
+                                  .doubt = lane.replica.doubt(),
+                                  .detail = lane.health.detail()});
+}
+
+}  // namespace quorate

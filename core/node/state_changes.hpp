@@ -1,0 +1,52 @@
+// As leader, changes the accounts and the settings, tells them to other processes, and upgrades the
+// cluster's format. Once the catalog holds the state, no change waits for `main`, whose spare copy
+// follows afterwards.
+//
+// Threads: any. All members return immediately; a callback may never be called if the node stops.
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <functional>
+#include <memory>
+
+#include "core/host/consensus.hpp"
+#include "core/host/write_router.hpp"
+#include "core/lanes/catalog_changes.hpp"
+#include "core/lanes/node_catalog.hpp"
+#include "core/node/call_answers.hpp"
+
+namespace quorate {
+
+class StateChanges {
+ public:
+  using Done = std::move_only_function<void(Result<WriteReceipt>)>;
+
+  StateChanges(const NodeRuntime& node, const Consensus& consensus, WriteRouter& router,
+               const NodeCatalog& catalog, CatalogChanges& changes)
+      : node_(node), consensus_(consensus), router_(router), catalog_(catalog), changes_(changes) {}
+
+  static bool takes(const CallBody& call);
+  // The catalog must have all entries that were committed when the call arrived.
+  void serve(CallBody call, std::int64_t deadline_us, CallAnswer done);
+  // Sets Membership::has_databases, and with `with_state` also has_state, unless that has been
+  // done. Error: node_unavailable, which names a member that is away or runs an earlier release.
+  void upgrade(bool with_state, std::int64_t deadline_us, Done done);
+  // Brings the spare copy up to date, one entry at a time.
+  void maintain();
+
+ private:
+  void change_accounts(std::string change, std::int64_t deadline_us, Done done);
+  void change_settings(SettingsChange change, std::int64_t deadline_us, Done done);
+  void propose(CatalogChange change, Done done);
+
+  const NodeRuntime& node_;
+  const Consensus& consensus_;
+  WriteRouter& router_;
+  const NodeCatalog& catalog_;
+  CatalogChanges& changes_;
+  // Shared with the submission, which may outlive this object.
+  const std::shared_ptr<std::atomic<bool>> is_copying_ = std::make_shared<std::atomic<bool>>();
+};
+
+}  // namespace quorate

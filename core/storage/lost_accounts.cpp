@@ -1,0 +1,24 @@
+#include "core/storage/lost_accounts.hpp"
+
+#include <utility>
+
+#include "core/util/error_reason.hpp"
+
+namespace quorate {
+
+Result<void> trust_with_accounts(EngineReplica& engine, const Accounts* accounts,
+                                 const Membership& membership) {
+  // First, because the engine may be able to mend its state, with the keys and the history.
+  Result<void> trusted = engine.trust_content();
+  if (trusted || trusted.error().reason != ErrorReason::accounts_lost) return trusted;
+  if (!membership.has_state || accounts == nullptr || accounts->version() == 0) return trusted;
+  auto meta = engine.read_meta();
+  if (!meta) return fail(meta);
+  ClusterMeta next = std::move(*meta).value();
+  next.membership = membership;
+  next.accounts = encode(*accounts);
+  if (auto written = engine.write_meta(next); !written) return written;
+  return engine.trust_content();
+}
+
+}  // namespace quorate

@@ -1,0 +1,47 @@
+// Finds out what commits have done, while they are applied to a database file.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "engines/sqlite/diff/state_comparison.hpp"
+
+namespace quorate::diff {
+
+enum class FileChange : std::uint8_t { added, changed, deleted, metadata };
+
+struct CommitEffects {
+  struct Database {
+    // The path in a volume; otherwise empty.
+    std::string file = {};
+    BatchSummary summary = {};
+    // One of its two states cannot be read.
+    bool is_unknown = false;
+  };
+
+  // Adds the result of a comparison, unless that is empty.
+  void add(const std::string& file, const StateComparison& comparison);
+
+  std::vector<Database> databases = {};
+  // These two are for a volume.
+  std::map<std::string, FileChange> files = {};
+  std::string owner_host = {};
+};
+
+class CommitWatch {
+ public:
+  virtual ~CommitWatch() = default;
+  // `commit` writes these pages to the file. No commit may bypass this call.
+  virtual CommitEffects observe(const SuspectPages& pages, const std::function<void()>& commit) = 0;
+};
+
+// The choice and the pulse must outlive the result.
+std::unique_ptr<CommitWatch> watch_database(const std::filesystem::path& file,
+                                            const RowChoice& choice, const Pulse& pulse);
+
+}  // namespace quorate::diff

@@ -1,0 +1,32 @@
+// The pages of a database file, which another connection may write to meanwhile.
+#pragma once
+
+#include <filesystem>
+#include <string>
+
+#include "engines/sqlite/diff/database_image.hpp"
+#include "engines/sqlite/pages/page_file.hpp"
+
+namespace quorate::diff {
+
+class FilePages final : public PageSource {
+ public:
+  explicit FilePages(const std::filesystem::path& file) : file_(file, PageFile::Access::read) {}
+
+  // Keeps the present state until release().
+  void pin() {
+    std::string first;
+    file_.read(1, first);
+    pages_ = field_at(first, kPageCountField);
+  }
+  void release() { file_.end_reading(); }
+
+  PageNumber pages() const override { return pages_; }
+  void read(PageNumber page, std::string& bytes) override { file_.read(page, bytes); }
+
+ private:
+  PageFile file_;
+  PageNumber pages_ = 0;
+};
+
+}  // namespace quorate::diff

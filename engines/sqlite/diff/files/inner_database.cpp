@@ -1,0 +1,126 @@
+#include "engines/sqlite/diff/files/inner_database.hpp"
+#include <algorithm>
+#include <iterator>
+#include <utility>
+
+namespace quorate::diff {
+
+std::string without_journal_suffix(std::string name) {
+  if (name.ends_with("-wal") || name.ends_with("-journal")) name.resize(name.rfind('-'));
+  return name;
+}
+
+InnerDatabase::InnerDatabase(VolumeImage& image, const PathEnd& name)
+    : image_(&image), file_(image.find(name)) {
+  // SQLite discards the journal and the WAL of an empty file.
+  if (file_.size == 0) return;
+  side_file_ = image.find({name.directory, name.name + "-journal"});
+  journal_ = read_journal_header(image, side_file_);
+  if (journal_) {
+    page_bytes_ = journal_->page_bytes;
+    return;
+  }
+  const std::string header = image.read(file_, 0, kHeaderBytes);
+  if (!has_sqlite_magic(header) || !is_page_size(layout_of(header, 0).page_bytes)) return;
+  side_file_ = image.find({name.directory, name.name + "-wal"});
+  wal_ = WalScan::begin(image, side_file_);
+  page_bytes_ = wal_ ? wal_->page_bytes() : layout_of(header, 0).page_bytes;
+}
+
+bool InnerDatabase::awaits_same_commit(const InnerDatabase& other) const {
+  return journal_ && other.journal_ && file_.id == other.file_.id &&
+         side_file_.id == other.side_file_.id && journal_->nonce == other.journal_->nonce;
+}
+
+void InnerDatabase::load() {
+  if (offsets_) return;
+  if (file_.size != 0 && !is_sqlite()) throw UnreadableDatabase("it is encrypted, or no database");
+  offsets_ = std::make_shared<PageOffsets>();
+  if (journal_) *offsets_ = index_journal(*image_, side_file_);
+  if (wal_) *offsets_ = wal_->advance(*image_, side_file_);
+}
+
+bool InnerDatabase::continue_wal(const InnerDatabase& earlier, const WrittenRanges& written) {
+  if (!wal_ || !earlier.wal_ || side_file_.id != earlier.side_file_.id) return false;
+  ByteRange all;
+  if (const auto ranges = written.find(side_file_.id); ranges != written.end()) {
+    all = {.begin = std::ranges::min(ranges->second, {}, &ByteRange::begin).begin,
+           .end = std::ranges::max(ranges->second, {}, &ByteRange::end).end};
+  }
+  if (!earlier.wal_->is_continued_by(*image_, side_file_, all)) return false;
+  wal_ = earlier.wal_;
+  offsets_ = earlier.offsets_;
+  if (wal_->may_have_new_commit(*image_, side_file_, all))
+    added_ = wal_->advance(*image_, side_file_);
+  return true;
+}
+
+SuspectPages InnerDatabase::follow(InnerDatabase& earlier, const WrittenRanges& written) {
+  earlier.load();
+  if (!continue_wal(earlier, written)) load();
+  if (file_.id != earlier.file_.id) return std::nullopt;
+  return suspects(earlier,
+                  written.contains(file_.id) ? written.at(file_.id) : std::vector<ByteRange>());
+}
+
+void InnerDatabase::become_earlier(VolumeImage& image) {
+  image_ = &image;
+  for (const auto& [page, offset] : std::exchange(added_, {})) (*offsets_)[page] = offset;
+}
+
+SuspectPages InnerDatabase::compare_with(InnerDatabase& earlier) {
+  using Blocks = std::vector<std::pair<std::uint64_t, std::uint64_t>>;
+  const auto blocks_of = [](InnerDatabase& state) {
+    state.load();
+    Blocks blocks;
+    state.image_->for_each_checksum(state.file_.id, state.file_.id,
+                                    [&](const volume::BlockChecksum& block) {
+                                      blocks.emplace_back(block.place.number, block.checksum);
+                                    });
+    return blocks;
+  };
+  Blocks different;
+  std::ranges::set_symmetric_difference(blocks_of(earlier), blocks_of(*this),
+                                        std::back_inserter(different));
+  std::vector<ByteRange> ranges;
+  for (const auto& [number, checksum] : different)
+    ranges.push_back(range_of_blocks(number, number + 1));
+  return suspects(earlier, ranges);
+}
+
+SuspectPages InnerDatabase::suspects(const InnerDatabase& earlier,
+                                     const std::vector<ByteRange>& ranges) const {
+  if (!is_sqlite() || page_bytes_ != earlier.page_bytes_) return std::nullopt;
+  const std::uint64_t count = std::min(earlier.pages(), DatabaseImage::kMaxPages);
+  std::vector<PageNumber> found;
+  for (const ByteRange& range : ranges) {
+    for (std::uint64_t i = range.begin / page_bytes_; i < count && i * page_bytes_ < range.end; ++i)
+      found.push_back(i + 1);
+    if (found.size() > count) return std::nullopt;
+  }
+  const auto add = [&found](const PageOffsets& offsets) {
+    for (const auto& [page, offset] : offsets) found.push_back(page);
+  };
+  add(added_);
+  if (offsets_ == earlier.offsets_) return found;
+  add(*offsets_);
+  add(*earlier.offsets_);
+  return found;
+}
+
+PageNumber InnerDatabase::pages() const {
+  if (journal_) return journal_->pages;
+  if (wal_ && wal_->pages() != 0) return wal_->pages();
+  return is_sqlite() ? (file_.size + page_bytes_ - 1) / page_bytes_ : 0;
+}
+
+void InnerDatabase::read(PageNumber page, std::string& bytes) {
+  const PageOffsets& offsets = added_.contains(page) ? added_ : *offsets_;
+  const auto found = offsets.find(page);
+  bytes = found == offsets.end()
+              ? image_->read(file_, std::uint64_t{page - 1} * page_bytes_, page_bytes_)
+              : image_->read(side_file_, found->second, page_bytes_);
+  bytes.resize(page_bytes_);
+}
+
+}  // namespace quorate::diff

@@ -1,0 +1,41 @@
+// Finds the committed frames of a WAL in a volume, as the next owner would: frames with blank
+// checksums count up to InodeRow::wal_commit_end.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "engines/sqlite/diff/files/hot_journal.hpp"
+#include "engines/sqlite/pages/wal_layout.hpp"
+
+namespace quorate::diff {
+
+class WalScan {
+ public:
+  // Stands before the first frame. Returns nullopt unless the file has a valid header.
+  static std::optional<WalScan> begin(VolumeImage& image, const InodeRow& wal);
+
+  // Returns the pages of all further commits.
+  PageOffsets advance(VolumeImage& image, const InodeRow& wal);
+
+  // These two take a later state of the file, and the blocks that were written since.
+  // Whether the commits so far are still there.
+  bool is_continued_by(VolumeImage& image, const InodeRow& wal, ByteRange written) const;
+  // False spares reading the frames of a long transaction again and again.
+  bool may_have_new_commit(VolumeImage& image, const InodeRow& wal, ByteRange written) const;
+
+  // Of the database after the last commit; 0 if there is none.
+  PageNumber pages() const { return frames_ == 0 ? 0 : field_at(last_stored_, kCommitMarkField); }
+  std::uint32_t page_bytes() const { return layout_.page_bytes; }
+
+ private:
+  std::string header_;
+  WalLayout layout_;
+  std::uint64_t frames_ = 0;
+  // The header of the last commit frame: as it is stored, and as it would be mended.
+  std::string last_stored_;
+  std::string last_valid_;
+};
+
+}  // namespace quorate::diff

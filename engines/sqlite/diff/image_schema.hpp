@@ -1,0 +1,57 @@
+// The schema of one state, without the objects of SQLite and Quorate. SQLite parses its tables in
+// an empty database, as it does when it opens a file.
+#pragma once
+
+#include <map>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "core/data/rights.hpp"
+#include "engines/sqlite/diff/database_image.hpp"
+#include "engines/sqlite/diff/row_layout.hpp"
+#include "engines/sqlite/undo/foreign_key.hpp"
+
+namespace quorate::diff {
+
+class ImageSchema {
+ public:
+  struct Object {
+    // The table that an index or a trigger belongs to; otherwise, its own name.
+    std::string table;
+    std::string sql;
+    PageNumber root = 0;
+  };
+  // By kind and name, such as "index" and "orders_by_day".
+  using Objects = std::map<std::pair<std::string, std::string>, Object>;
+
+  struct Table {
+    ListedTable listed;
+    // Its root is 0 if the table is virtual.
+    const Object& object;
+  };
+  using Tables = std::map<std::string, Table, TableNameOrder>;
+
+  explicit ImageSchema(const DatabaseImage& image);
+
+  const Objects& objects() const { return objects_; }
+  const Tables& tables() const { return tables_; }
+  // Returns null if there is none.
+  const Table* find(const std::string& name) const;
+  // A missing or virtual table has no columns.
+  const RowLayout& layout(const std::string& name);
+  std::vector<ForeignKey> foreign_keys() { return list_foreign_keys(parsed_); }
+
+ private:
+  Objects objects_;
+  SQLite::Database parsed_;
+  Tables tables_;
+  std::map<std::string, RowLayout> layouts_;
+};
+
+// Returns the first page of sqlite_schema, or 0 for an empty file.
+inline PageNumber schema_root(const DatabaseImage& image) {
+  return image.pages() == 0 ? 0 : 1;
+}
+
+}  // namespace quorate::diff

@@ -1,0 +1,155 @@
+#include "server/settings/setting_peers.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+
+#include "core/storage/file.hpp"
+#include "core/util/random_number.hpp"
+#include "core/util/waiting.hpp"
+
+namespace quorate {
+namespace {
+
+constexpr std::size_t kMaxWaitingNotes = 64;
+constexpr std::size_t kMaxSettingNoteBytes = 1024UL * 1024;
+constexpr std::chrono::milliseconds kVerdictLookTime{10};
+
+// See SettingTrial::marker.
+std::string put_trial_marker(const SettingTrial& trial) {
+  const auto target = trial.values.find(trial.name);
+  if (trial.name != "backup-to" || target == trial.values.end() || !target->second.starts_with('/'))
+    return {};
+  const std::string marker = target->second + "/write-check-" + to_text(random_number());
+  return File(marker, O_WRONLY | O_CREAT | O_EXCL).is_open() ? marker : "";
+}
+
+}  // namespace
+
+SettingPeers::SettingPeers(RunningCluster& running, PeerNotes& notes, const NodeSettings& node)
+    : running_(running), notes_(notes), node_(node) {
+  notes_.receive_with(
+      [this](const PeerHello& from, std::string_view bytes) { receive(from, bytes); });
+}
+
+SettingPeers::~SettingPeers() {
+  notes_.receive_with(nullptr);
+  stop_.request_stop();
+}
+
+bool SettingPeers::is_here(const NodeId& node) const {
+  const NodeId& own = running_.config().member.id;
+  return own.empty() || own == node;
+}
+
+void SettingPeers::publish(SettingsReport report) {
+  const std::string bytes = encode_setting_note(report);
+  {
+    const std::lock_guard lock(mutex_);
+    own_ = std::move(report);
+  }
+  if (running_.config().member.id.empty()) return;
+  const ClusterStatus status = running_.cluster().known_status();
+  for (const NodeStatus& member : status.nodes) notes_.send(member, bytes);
+}
+
+std::map<NodeId, SettingsReport> SettingPeers::reports(const ClusterStatus& status) const {
+  std::map<NodeId, SettingsReport> all;
+  const std::lock_guard lock(mutex_);
+  for (const NodeStatus& member : status.nodes) {
+    const auto found = reports_.find(member.id);
+    if (is_here(member.id))
+      all[member.id] = own_;
+    else if (found != reports_.end() && found->second.first == member.instance)
+      all[member.id] = found->second.second;
+  }
+  return all;
+}
+
+std::map<NodeId, TrialVerdict> SettingPeers::try_everywhere(SettingTrial trial,
+                                                            const ClusterStatus& status,
+                                                            std::chrono::milliseconds time,
+                                                            const std::stop_token& stop) {
+  if (std::string refusal = judge(trial, stop); !refusal.empty())
+    return {{running_.config().nodes.front().id, TrialVerdict{.refusal = std::move(refusal)}}};
+  if (!node_.own().given.contains(trial.name)) trial.marker = put_trial_marker(trial);
+  const SteadyTime deadline = SteadyTime::clock::now() + time;
+  trial.id = random_number();
+  {
+    const std::lock_guard lock(mutex_);
+    trial_id_ = trial.id;
+    verdicts_.clear();
+  }
+  const std::string bytes = encode_setting_note(trial);
+  const auto asked = std::ranges::count_if(status.nodes, [&](const NodeStatus& member) {
+    const bool is_concerned = member.role != "witness" || !trial.name.starts_with("backup-");
+    return is_concerned && notes_.send(member, bytes);
+  });
+  std::map<NodeId, TrialVerdict> verdicts;
+  poll_until(deadline, kVerdictLookTime, [&] {
+    const std::lock_guard lock(mutex_);
+    verdicts = verdicts_;
+    return std::ssize(verdicts) >= asked || stop.stop_requested();
+  });
+  for (const NodeStatus& member : status.nodes) {
+    if (is_here(member.id)) verdicts[member.id] = {};
+  }
+  if (std::error_code ignored; !trial.marker.empty())
+    std::filesystem::remove(trial.marker, ignored);
+  return verdicts;
+}
+
+std::string SettingPeers::judge(const SettingTrial& trial, const std::stop_token& stop) const {
+  const auto present = running_.cluster().known_settings();
+  return node_.judge(trial, present ? present->values : ClusterSettings::Values(),
+                     running_.cluster().known_cluster_id(), stop);
+}
+
+void SettingPeers::receive(const PeerHello& from, std::string_view bytes) {
+  const ClusterStatus status = running_.cluster().known_status();
+  const auto member = std::ranges::find(status.nodes, from.node, &NodeStatus::id);
+  if (member == status.nodes.end() || member->instance != to_text(from.instance) ||
+      bytes.size() > kMaxSettingNoteBytes)
+    return;
+  std::optional<SettingNote> note = decode_setting_note(bytes);
+  if (!note) return;
+  const std::lock_guard lock(mutex_);
+  if (const auto* verdict = std::get_if<TrialVerdict>(&*note)) {
+    if (verdict->id == trial_id_) verdicts_[from.node] = *verdict;
+    return;
+  }
+  if (const auto* report = std::get_if<SettingsReport>(&*note)) {
+    reports_[from.node] = {member->instance, *report};
+    if (report->lacking_secrets.empty()) return;
+  }
+  const auto* const copy = std::get_if<SecretCopy>(&*note);
+  const bool is_unwanted =
+      copy != nullptr &&
+      std::ranges::count(own_.lacking_secrets, SecretFiles::name_of(copy->text)) == 0;
+  if (is_unwanted || waiting_ >= kMaxWaitingNotes) return;
+  ++waiting_;
+  worker_.post([this, sender = *member, received = std::move(*note)] {
+    serve(sender, received);
+    --waiting_;
+  });
+}
+
+void SettingPeers::serve(const NodeStatus& member, const SettingNote& note) {
+  if (const auto* trial = std::get_if<SettingTrial>(&note)) {
+    TrialVerdict verdict{.id = trial->id, .refusal = judge(*trial, stop_.get_token())};
+    std::error_code absent;
+    verdict.lacks_marker =
+        !trial->marker.empty() && !std::filesystem::exists(trial->marker, absent);
+    notes_.send(member, encode_setting_note(verdict));
+  } else if (const auto* copy = std::get_if<SecretCopy>(&note)) {
+    if (const auto added = node_.secrets().add(copy->text); !added)
+      spdlog::warn("cannot store the file of a setting: {}", added.error().message);
+  } else {
+    for (const std::string& name : std::get<SettingsReport>(note).lacking_secrets) {
+      if (auto found = node_.secrets().find(name))
+        notes_.send(member, encode_setting_note(SecretCopy{std::move(found->text)}));
+    }
+  }
+}
+
+}  // namespace quorate

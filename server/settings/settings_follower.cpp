@@ -1,0 +1,160 @@
+#include "server/settings/settings_follower.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+
+#include "config/setting_values.hpp"
+#include "core/coordinator/blocking_call.hpp"
+#include "server/legacy/release_note.hpp"
+
+namespace quorate {
+namespace {
+
+constexpr std::chrono::milliseconds kSettingsLookTime{100};
+// Until the process is first ready, since it may learn settings as it catches up.
+constexpr std::chrono::milliseconds kFirstSettingsLookTime{10};
+constexpr std::chrono::seconds kSettingsRoundTime{1};
+constexpr std::chrono::seconds kTargetRetryTime{5};
+constexpr std::chrono::minutes kTargetCheckTime{10};
+constexpr std::chrono::seconds kRecordingTime{5};
+
+std::map<std::string, OwnSetting> shown_own_settings(const LoadedConfig& own) {
+  std::map<std::string, OwnSetting> shown;
+  for (const auto& [name, given] : own.given) {
+    std::string text;
+    // A list in the environment is split at commas, even those in a password.
+    for (const std::string& value : name == "db" ? own.config.databases : given.values)
+      text.append(text.empty() ? "" : "\n").append(without_password(value));
+    shown[name] = {.value = std::move(text), .source = given.place};
+  }
+  return shown;
+}
+
+}  // namespace
+
+SettingsFollower::SettingsFollower(RunningCluster& running, const NodeSettings& node,
+                                   AppliedSettings& applied, SettingPeers& peers)
+    : running_(running),
+      node_(node),
+      applied_(applied),
+      peers_(peers),
+      noted_release_(running.databases() == nullptr ? Compatibility::v0_4
+                                                    : legacy::noted_release(running.config())) {
+  apply_again();
+  thread_ = repeat_in_background(
+      [this, was_ready = running.databases() == nullptr](const std::stop_token& stop) mutable {
+        const std::lock_guard lock(mutex_);
+        was_ready = was_ready || running_.cluster().check_ready();
+        follow(stop);
+        return SteadyTime::clock::now() + (was_ready ? kSettingsLookTime : kFirstSettingsLookTime);
+      });
+}
+
+SettingsFollower::~SettingsFollower() {
+  stop();
+  applied_.end_backup();
+}
+
+void SettingsFollower::apply_again() {
+  const std::lock_guard lock(mutex_);
+  apply(values(), true);
+  peers_.publish(report_);
+  published_ = report_;
+}
+
+ClusterSettings::Values SettingsFollower::values() const {
+  const auto known = running_.cluster().known_settings();
+  ClusterSettings::Values all = known ? known->values : ClusterSettings::Values();
+  all.try_emplace("compatibility", to_string(noted_release_.load()));
+  return all;
+}
+
+bool SettingsFollower::is_current() const {
+  const auto known = running_.cluster().known_settings();
+  return !known || known->version <= applied_version_;
+}
+
+void SettingsFollower::follow(const std::stop_token& stop) {
+  const bool is_round = SteadyTime::clock::now() >= next_round_;
+  const auto known = running_.cluster().known_settings();
+  if (known && !known->values.contains("compatibility") && is_round) keep_compatibility(stop);
+  // A node that is being reopened knows nothing for a while.
+  if (const std::string id = running_.cluster().known_cluster_id(); known && !id.empty()) {
+    ClusterSettings::Values now = known->values;
+    now.try_emplace("compatibility", to_string(noted_release_.load()));
+    const bool has_changed = now != values_ || id != cluster_id_;
+    const bool retries =
+        !report_.problems.empty() && (is_round || known->version != report_.version);
+    if (has_changed || retries) apply(now, has_changed);
+    applied_version_ = report_.version = known->version;
+  }
+  watch_backup_target(stop);
+  SettingsReport report = report_;
+  if (!target_failure_.empty())
+    report.problems.push_back({.name = "backup-to", .detail = target_failure_});
+  if (!is_round && report == published_) return;
+  published_ = report;
+  peers_.publish(std::move(report));
+  next_round_ = SteadyTime::clock::now() + kSettingsRoundTime;
+}
+
+void SettingsFollower::apply(const ClusterSettings::Values& now, bool has_changed) {
+  values_ = now;
+  cluster_id_ = running_.cluster().known_cluster_id();
+  NodeSettings::Resolved resolved = node_.resolve(now, cluster_id_);
+  if (has_changed) applied_.apply_limits(resolved.config);
+  if (const auto done = applied_.apply_jwt(resolved.config.jwt); !done)
+    resolved.problems.push_back({.name = "jwt-keys", .detail = done.error().message});
+  if (const auto done = applied_.apply_backup(resolved.config.backup, running_); !done)
+    resolved.problems.push_back({.name = "backup-to", .detail = done.error().message});
+  report_.noted_release = noted_release_;
+  report_.own = shown_own_settings(node_.own());
+  report_.problems = std::move(resolved.problems);
+  report_.lacking_secrets = std::move(resolved.lacking_secrets);
+  // A process with all nodes always writes the backup, and so knows whether it can.
+  const bool watches = !report_.own.contains("backup-to") && !running_.config().member.id.empty();
+  target_ = watches ? applied_.backup_options().to : "";
+}
+
+// A new machine that cannot write there must show before it leads.
+void SettingsFollower::watch_backup_target(const std::stop_token& stop) {
+  const SteadyTime now = SteadyTime::clock::now();
+  if (attempt_.valid() && attempt_.wait_until(now) == std::future_status::ready) {
+    const Result<void> tried = attempt_.get();
+    target_failure_ = tried ? "" : tried.error().message;
+    next_attempt_ = tried ? now + kTargetCheckTime : now + kTargetRetryTime;
+  }
+  if (target_ != tried_target_) {
+    target_failure_.clear();
+    next_attempt_ = now;
+  }
+  if (target_.empty() || attempt_.valid() || now < next_attempt_) return;
+  tried_target_ = target_;
+  attempt_ = std::async(std::launch::async, try_backup_target, target_, stop);
+}
+
+void SettingsFollower::keep_compatibility(const std::stop_token& stop) {
+  const ClusterStatus status = running_.cluster().known_status();
+  for (const auto& [node, report] : peers_.reports(status)) {
+    if (report.noted_release >= noted_release_.load()) continue;
+    noted_release_ = report.noted_release;
+    if (const auto noted = legacy::note_release(running_.config(), report.noted_release); !noted)
+      spdlog::warn("cannot note the cluster's compatibility: {}", noted.error().message);
+  }
+  if (!status.is_upgraded || status.leader != status.source) return;
+  // A new leader may not have applied an admin's choice yet.
+  const auto latest = call_until_stopped<std::shared_ptr<const Accounts>>(
+      stop, kRecordingTime,
+      [&](Deadline, auto done) { running_.cluster().latest_accounts(std::move(done)); });
+  const auto known = running_.cluster().known_settings();
+  if (!latest || !known || known->values.contains("compatibility")) return;
+  // The next round shows the outcome.
+  [[maybe_unused]] const auto recorded =
+      call_until_stopped<std::uint64_t>(stop, kRecordingTime, [&](Deadline deadline, auto done) {
+        running_.cluster().change_settings({{"compatibility", to_string(noted_release_.load())}},
+                                           {.deadline = deadline}, std::move(done));
+      });
+}
+
+}  // namespace quorate
