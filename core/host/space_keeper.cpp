@@ -215,8 +215,11 @@ std::pair<std::uint64_t, NodeId> SpaceKeeper::free_where_needed(ConsistencyMode 
   return others == 0 ? least : std::min(least, free[others - 1]);
 }
 
+// A shortage often passes once the nodes have freed space. Only look() begins the wait for that.
 bool SpaceKeeper::writes_wait() const {
-  return waits_for_others() || (is_full() && node_.now_us() < writes_wait_until_us_);
+  const bool awaits_look = reserve_ != nullptr && !is_short_ &&
+                           (reserve_->was_short() || !reserve_->has_free(SpaceReserve::kBytes));
+  return awaits_look || waits_for_others() || (is_full() && node_.now_us() < writes_wait_until_us_);
 }
 
 bool SpaceKeeper::takes_one_at_a_time() const {

@@ -154,6 +154,20 @@ def test_when_somebody_else_has_filled_the_disk_rows_can_be_deleted_and_all_is_w
     assert own.rows("SELECT n FROM counter") == [[1]]
 
 
+def test_a_write_waits_for_a_shortage_that_has_just_begun(own, small_disk):
+    """Nodes that copy rows out of their logs cause one too."""
+    own.wait_caught_up()
+    filler = small_disk / "filler"
+    with concurrent.futures.ThreadPoolExecutor(1) as client:
+        with filler.open("wb") as file:
+            while file.tell() < DISK_BYTES and (disk := os.statvfs(small_disk)).f_bavail * disk.f_frsize > 3 * 1024 * 1024:
+                file.write(bytes(256 * 1024))
+        write = client.submit(own.write, "INSERT INTO t (v) VALUES (randomblob(300000))")
+        concurrent.futures.wait([write], timeout=0.1)
+        filler.unlink()
+    assert write.result().status_code == 200, write.result().text
+
+
 def test_a_disk_without_free_inodes_is_full(own, small_disk):
     own.must_write("INSERT INTO t (v) VALUES (1)")
     before = leader_of(own)
