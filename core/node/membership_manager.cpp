@@ -5,6 +5,16 @@
 #include <utility>
 
 namespace quorate {
+namespace {
+
+// Operators take a new voter for a whole copy, and go on to replace the next machine.
+bool awaits_a_database(const ClusterState& cluster, const Member& member) {
+  const auto report = cluster.reports.find(member.id);
+  return report != cluster.reports.end() && report->second.lacks_databases;
+}
+
+}  // namespace
+
 Result<Membership> MembershipManager::changed(const ClusterState& cluster,
                                               const MemberCall& change) const {
   if (change.allows_databases) return with_databases(cluster, change.allows_state);
@@ -223,7 +233,7 @@ void MembershipManager::update_members() {
     const bool gone = hangs || (!is_self && now - peer->second.last_contact >
                                                 to_us(node_.timing().degrade_after));
     const bool degrades = dual_write_degrade_ && cluster_.mode == ConsistencyMode::dual_write;
-    if (!member.voter && caught_up) {
+    if (!member.voter && caught_up && !awaits_a_database(cluster_, member)) {
       member.voter = true;
       member.out = false;
     } else if (degrades && gone && counts_for_dual_write(member)) {
