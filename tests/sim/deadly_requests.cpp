@@ -1,5 +1,6 @@
 // Requests that stall or kill every leader that runs them. Each may cost one leader, or two if the
 // first dies without a word. Other requests that the leader had must succeed.
+#include <algorithm>
 #include <utility>
 
 #include "core/runtime/last_words.hpp"
@@ -46,6 +47,14 @@ void World::check_deadly_request() {
   const auto kind = static_cast<Harm::Kind>(scheduler_.random.between(0, embedded_ ? 1 : 3));
   const Host* const sender = any_follower();
   if (sender == nullptr || committed_membership()->voters() < 3 || has_corrupted_) return;
+  // A leader that restarts and is elected again cannot tell whether a write is among the commits
+  // that its sender had not heard of.
+  const auto is_informed = [&] {
+    return std::ranges::all_of(hosts_, [&](const auto& host) {
+      return !is_up(*host) || sender->view().commit >= host->view().commit;
+    });
+  };
+  run_until_true(is_informed, kSecond);
   Write& deadly = new_write(main_, false);
   Write& innocent = new_write(main_, false);
   harm_ = {.kind = kind, .transaction = "t" + std::to_string(deadly.key) + ".1", .sender = sender};

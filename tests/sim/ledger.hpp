@@ -30,6 +30,8 @@ struct Ledger {
   std::map<std::int64_t, std::int64_t> register_versions = {};
   // The keys of the writes that a fork has from its base.
   std::set<std::int64_t> inherited = {};
+  // The log indexes of its committed entries that are a part of a batch, but not the last.
+  std::set<std::uint64_t> unfinished_parts = {};
 
   // Its name was acknowledged, or refused in every attempt.
   bool is_named = false;

@@ -150,13 +150,20 @@ bool World::has_all_members() {
   return std::ranges::none_of(hosts_, &Host::joins) && std::ranges::all_of(decided->members, well);
 }
 
+// A node that has been removed keeps its files for a while, but no member can fetch them.
+bool World::is_data_member(const Host& host) {
+  const Member* member = committed_membership()->find(host.config.id);
+  return !host.is_witness && !host.is_out && member != nullptr &&
+         member->instance == host.log.instance;
+}
+
 // Returns whether this host's data may be lost. A witness that retains little of its log may lack
 // entries that the only other data node needs.
 bool World::can_spare(const Host& lost) {
   return std::ranges::all_of(hosts_, [&](const auto& witness) {
     if (!witness->is_witness) return true;
     return std::ranges::any_of(hosts_, [&](const auto& other) {
-      return other.get() != &lost && !other->is_witness && !other->is_out &&
+      return other.get() != &lost && is_data_member(*other) &&
              other->log.last_index() >= witness->log.base.index;
     });
   });

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "core/util/error_reason.hpp"
+#include "core/wire/batch_codec.hpp"
 #include "tests/sim/world.hpp"
 
 namespace quorate::sim {
@@ -16,6 +17,7 @@ void World::follow_log(const Host& host, Index commit) {
       throw Violation("entry " + std::to_string(index) + " names a database before the upgrade");
     if (entry.database == kClusterEntry && !logged_members_.rbegin()->second.has_state)
       throw Violation("entry " + std::to_string(index) + " changes a state that is still in main");
+    if (is_unfinished_part(entry)) ledgers_.at(entry.database).unfinished_parts.insert(index);
     if (entry.kind == EntryKind::mode) logged_modes_[index] = decode_mode(*entry.payload).value();
     if (entry.kind == EntryKind::membership) {
       const Membership& before = logged_members_.rbegin()->second;

@@ -156,16 +156,20 @@ std::int64_t World::lane_delay_us() {
 }
 
 // Whether the host's own log continues its replica. After a snapshot or a fetched catalog, an older
-// replica is of no use.
-bool World::can_continue(Host& host, DatabaseId id) {
+// replica is of no use, nor is one that has missed the first parts of a batch.
+bool World::can_continue(Host& host, DatabaseId id) const {
   if (host.damage.contains(kMainDatabase)) return false;
   const auto stored = read_catalog_file(host.files, kCatalogFile);
   if (!stored) return false;
   if (!*stored) return host.log.base.index == 0;
   const Catalog& catalog = (*stored)->catalog;
   const DatabaseRecord* record = catalog.find(id);
+  const Index applied = host.content_of(id)->meta->applied.index;
+  const std::set<Index>& parts = ledgers_.at(id).unfinished_parts;
   return catalog.position().index >= host.log.base.index &&
-         (record == nullptr || host.content_of(id)->meta->applied.index >= record->last.index);
+         (record == nullptr || applied >= record->last.index) &&
+         std::ranges::none_of(
+             parts, [&](Index part) { return part > applied && part <= catalog.position().index; });
 }
 
 // Whether no node has to catch up by a snapshot, however long it is away.
@@ -184,7 +188,7 @@ bool World::can_spare_database(const Host& host, DatabaseId id) {
   if (own == nullptr || !has_all_members() || host.is_out) return false;
   bool has_source = false;
   for (const auto& each : hosts_) {
-    if (each->is_witness || each->is_out) continue;
+    if (!is_data_member(*each)) continue;
     if (each->damage.contains(id) || each->content_of(id) == nullptr) return false;
     if (each.get() == &host || !can_continue(*each, id)) continue;
     has_source |= keeps_all_log() || each->content_of(id)->meta->applied >= own->meta->applied;
@@ -219,7 +223,7 @@ void World::damage_database() {
 void World::damage_catalog() {
   Host& host = any_host();
   const auto is_source = [&](const auto& other) {
-    return other.get() != &host && !other->is_witness && !other->is_out;
+    return other.get() != &host && is_data_member(*other);
   };
   if (!host.node || host.crash_scheduled || !is_whole() || !can_spare(host) ||
       std::ranges::none_of(hosts_, is_source))

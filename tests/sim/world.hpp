@@ -313,7 +313,7 @@ class World {
   void on_database_down(const NodeId& node, DatabaseId id, NodeState state, const Error& why);
   void choose_database_faults();
   std::int64_t lane_delay_us();
-  static bool can_continue(Host& host, DatabaseId id);
+  bool can_continue(Host& host, DatabaseId id) const;
   bool keeps_all_log() const;
   bool can_spare_database(const Host& host, DatabaseId id);
   void sabotage_databases();
@@ -362,6 +362,7 @@ class World {
   void disturb_membership();
   bool is_whole();
   bool has_all_members();
+  bool is_data_member(const Host& host);
   bool can_spare(const Host& lost);
   void check_stranger();
 
