@@ -79,7 +79,7 @@ inline constexpr auto kControlSeeds = std::to_array<std::pair<Rule, std::uint64_
     {Rule::accounts_need_catalog, 26},
     {Rule::copy_state_to_main, 0},
     {Rule::look_among_deferred, 10},
-    {Rule::read_what_is_deferred, 1},
+    {Rule::read_what_is_deferred, 11},
     {Rule::draft_has_deferred, 17},
     {Rule::flush_what_is_deferred, 16},
 });
