@@ -83,11 +83,16 @@ void ClusterMember::Impl::watch_for_move(const std::stop_token& stop, const Memb
   }
 }
 
-void ClusterMember::Impl::update_branch() {
-  const bool may_choose = belongs && !self.branches.is_one();
-  const NodeId leader = may_choose ? nodes->coordinator().known_status().leader : NodeId();
-  std::unique_lock lock(mutex);
+void ClusterMember::Impl::choose_branch_if_led() {
+  if (const std::lock_guard lock(mutex); !belongs || branch.possible().is_one()) return;
+  const NodeId leader = nodes->coordinator().known_status().leader;
+  const std::lock_guard lock(mutex);
   if (leader == id || peers.contains(leader)) branch.choose();
+}
+
+void ClusterMember::Impl::update_branch() {
+  choose_branch_if_led();
+  std::unique_lock lock(mutex);
   is_apart = branch.is_apart();
   const Branches now = branch.possible();
   lock.unlock();

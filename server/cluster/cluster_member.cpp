@@ -260,6 +260,8 @@ MultiDbCoordinator& ClusterMember::coordinator() {
   return impl_->nodes->coordinator();
 }
 std::optional<std::uint32_t> ClusterMember::branch() const {
+  // A client that the node has just served asks at once, which may be before the next tick.
+  impl_->choose_branch_if_led();
   const std::lock_guard lock(impl_->mutex);
   const Branches& possible = impl_->branch.possible();
   return possible.is_one() ? std::optional(possible.oldest) : std::nullopt;

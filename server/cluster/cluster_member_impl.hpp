@@ -1,6 +1,7 @@
 // The implementation of ClusterMember, shared by its source files.
 #pragma once
 
+#include <atomic>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -74,6 +75,8 @@ struct ClusterMember::Impl final : PeerObserver, MessageReceiver {
                                   const Membership& stored);
   // On `move_watch`, until the node is no longer apart.
   void watch_for_move(const std::stop_token& stop, const Membership& stored);
+  // On any thread, without the mutex.
+  void choose_branch_if_led();
 
   // --- on the executor of the local nodes ---
   void tick_later();
@@ -109,8 +112,8 @@ struct ClusterMember::Impl final : PeerObserver, MessageReceiver {
   std::optional<MemberAdmission> admission;
   // Kept open while this node belongs to no cluster.
   NodeFiles files;
-  // Only used on the executor.
-  bool belongs = false;
+  // Only changed on the executor.
+  std::atomic<bool> belongs = false;
   // Only used on the executor.
   int ticks = 0;
   // Last reason for still waiting that was logged. Only used on the executor.
