@@ -2,6 +2,7 @@
 
 A test may fail only if tests/released_exceptions.toml says why, and then it must fail. One that could only fail by
 waiting for its timeout, or that only checks the release's own documents, is marked with `skip` there, and is not run.
+A test with a race is mended instead, by a diff in tests/released_repairs.
 """
 
 import argparse
@@ -17,6 +18,7 @@ from xml.etree import ElementTree
 
 from tools.changed_tests import changed_tests
 from tools.new_files import NoHistoryError, require_commit
+from tools.released_repairs import repair_tests
 
 # Each release with its version, the oldest first.
 RELEASES = {"2aa78ee": "0.1", "661975b": "0.2", "de06dacc": "0.3", "fde1d31b": "0.4"}
@@ -49,6 +51,7 @@ def unpack(release: str, tree: Path) -> None:
     (tree / "build").mkdir(parents=True)
     archive = subprocess.run(["git", "archive", release], stdout=subprocess.PIPE, check=True).stdout
     subprocess.run(["tar", "-x", "-C", tree], input=archive, check=True)
+    repair_tests(release, tree)
     (tree / "build/tools").symlink_to(Path("build/tools").resolve())
     for plugin in PLUGINS:
         shutil.copy(plugin, tree)

@@ -8,7 +8,8 @@ from pathlib import Path
 import pytest
 
 from tools.changed_tests import changed_tests
-from tools.released import EXCEPTIONS, judge, read_outcomes
+from tools.released import EXCEPTIONS, RELEASES, judge, read_outcomes, unpack
+from tools.released_repairs import REPAIRS, RepairError, releases_of, repair_tests
 
 TESTS = """
 import pytest
@@ -53,9 +54,20 @@ def test_an_exception_that_is_not_needed_is_reported(outcomes):
 
 def test_the_changelog_lists_each_kind_of_exception():
     root = Path(__file__).resolve().parents[2]
-    kinds = {entry["kind"] for entry in tomllib.loads((root / EXCEPTIONS).read_text())["exception"]} - {"test"}
+    kinds = {entry["kind"] for entry in tomllib.loads((root / EXCEPTIONS).read_text())["exception"]}
     assert kinds <= {"corrected result", "security", "wording"}
     assert all(f"\n| {kind} |" in (root / "CHANGELOG.md").read_text() for kind in kinds)
+
+
+def test_each_repair_names_releases():
+    assert all(set() < set(releases_of(repair)) <= set(RELEASES) for repair in REPAIRS.iterdir())
+
+
+@pytest.mark.parametrize("release", RELEASES)
+def test_the_repairs_fit_their_release_and_no_other_text(tmp_path, release):
+    unpack(release, tmp_path)
+    with pytest.raises(RepairError, match=f"does not fit {release}"):
+        repair_tests(release, tmp_path)
 
 
 RELEASED = {
