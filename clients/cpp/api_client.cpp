@@ -26,6 +26,8 @@ constexpr std::chrono::seconds kPatience{15};
 constexpr std::chrono::seconds kQuietTime{2};
 constexpr std::chrono::milliseconds kPause{100};
 constexpr std::chrono::seconds kLearningPause{10};
+// While the leader is the only known node, as when the others are about to join.
+constexpr std::chrono::seconds kLoneLearningPause{1};
 // How much of a response that is no JSON is shown.
 constexpr std::size_t kMostSaid = 200;
 constexpr const char* kCancelled = "The request was cancelled.";
@@ -310,6 +312,7 @@ void ApiClient::learn_when_due(const JsonTree& status) {
   next_learning_ = now + kLearningPause;
   const std::string leader = cluster().learn_members(status);
   const MemberBook& members = nodes_->members();
+  if (!leader.empty() && members.all().size() == 1) next_learning_ = now + kLoneLearningPause;
   // This tells whether learned URLs can serve requests that name no database.
   if (members.has_learned() && members.is_given(url_)) [[maybe_unused]]
     const Result<bool> is_further = is_url_of_further_database();

@@ -128,6 +128,34 @@ def test_only_a_verified_member_gets_the_login(serve, client_of, certificates):
     assert set(logins_at(member)) - {"/v1/cluster"} == {"/db/main/v1/query"}
 
 
+def test_a_lone_node_is_soon_asked_for_others_again(serve, client_of):
+    given, joined = serve(), serve()
+    client = client_of(given)
+    given.others = [joined.url]
+    time.sleep(1.1)
+    client.call("query", "SELECT 1")
+    given.refusals = 1000
+    client.call("query", "SELECT 1")
+    assert "/db/main/v1/query" in logins_at(joined)
+
+
+def test_an_open_shell_soon_asks_a_lone_node_again(serve, tmp_path):
+    given, joined = serve(), serve()
+    with subprocess.Popen([processes.BINARY, "sql"], env=Commands([given.url], tmp_path).variables,
+                          stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, bufsize=1) as shell:
+        def query():
+            shell.stdin.write("SELECT 1;\n")
+            assert any(" 1 " in line for line in shell.stdout)
+
+        query()
+        given.others = [joined.url]
+        time.sleep(1.1)
+        query()
+        given.refusals = 1000
+        query()
+    assert "/db/main/v1/query" in logins_at(joined)
+
+
 def test_long_work_is_no_silence(serve, client_of):
     other = serve()
     given = serve(other)

@@ -16,6 +16,8 @@ from .nodes import Deadline, Node
 from .silence import IDENTITY_PATH, PROBE_S, Pulse, identity_in
 
 LEARNING_PAUSE_S = 10.0
+# While only one node is known, as when the others are about to join.
+LONE_LEARNING_PAUSE_S = 1.0
 MAX_LEARNED = 64
 
 
@@ -33,14 +35,15 @@ class Members:
         # A login that TLS has protected stays protected.
         has_tls = any(url.lower().startswith("https:") for url in urls)
         self._allowed = re.compile(("https" if has_tls else "https?") + r"://[^/?#@\s]+")
-        self._next_learning = -math.inf
+        self._asked_at = -math.inf
         self.nodes = self._given
 
     def learn_when_due(self, source: Node) -> None:
         """Asks a node that has just responded. After a failure, the members stay as they are."""
-        if self._headers is None or time.monotonic() < self._next_learning:
+        pause_s = LEARNING_PAUSE_S if len(self.nodes) > 1 else LONE_LEARNING_PAUSE_S
+        if self._headers is None or time.monotonic() < self._asked_at + pause_s:
             return
-        self._next_learning = time.monotonic() + LEARNING_PAUSE_S
+        self._asked_at = time.monotonic()
         deadline = Deadline(PROBE_S)
         with contextlib.suppress(Error, ValueError, KeyError, TypeError):
             with source.post(IDENTITY_PATH, {}, None, deadline) as response:

@@ -2,6 +2,8 @@ import { post } from './http.js';
 import { IDENTITY_PATH, identityIn, PROBE_MS, Pulse, Watch } from './silence.js';
 
 const LEARNING_PAUSE_MS = 10_000;
+// While only one node is known, as when the others are about to join.
+const LONE_LEARNING_PAUSE_MS = 1_000;
 const MAX_LEARNED = 64;
 
 interface Status {
@@ -15,7 +17,7 @@ export class Members {
   nodes: readonly Pulse[];
   readonly #given: readonly Pulse[];
   readonly #headers: Record<string, string> | undefined;
-  #nextLearning = -Infinity;
+  #askedAt = -Infinity;
 
   /** It learns only with `learningHeaders`, which have the login. */
   constructor(urls: readonly string[], learningHeaders?: Record<string, string>) {
@@ -31,8 +33,9 @@ export class Members {
 
   /** Asks a node that has just responded. It never rejects. */
   async learnWhenDue(source: Pulse): Promise<void> {
-    if (this.#headers === undefined || performance.now() < this.#nextLearning) return;
-    this.#nextLearning = performance.now() + LEARNING_PAUSE_MS;
+    const pauseMs = this.nodes.length > 1 ? LEARNING_PAUSE_MS : LONE_LEARNING_PAUSE_MS;
+    if (this.#headers === undefined || performance.now() < this.#askedAt + pauseMs) return;
+    this.#askedAt = performance.now();
     const at = (path: string) => ({ url: source.url + path, timeoutMs: PROBE_MS, watch: this.watch(source) });
     try {
       const { body: identity } = await post({ ...at(IDENTITY_PATH), headers: {} }, identityIn);
