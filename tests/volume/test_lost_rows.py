@@ -124,6 +124,13 @@ def test_lost_files_are_found_and_exported(volume, tmp_path):
     assert files == {path: path + "\n" for path in ("a/b/c", "x.db", "x.db-wal")}
 
 
+def test_renamed_files_do_not_bury_a_deleted_one(volume):
+    volume.host.shell("mkdir up; for f in a b c; do echo $f > up/new; mv up/new up/$f; done; rm up/a; mv up/b trash")
+    assert [commit["text"] for commit in volume.lines("log", "--deleted")] == ["up/a deleted"]
+    within = volume.lines("log", "--deleted", "--file", "up")
+    assert [commit["text"] for commit in within] == ["up/a deleted", "up/b deleted"]
+
+
 def test_a_malformed_file_is_named_and_the_log_continues(volume):
     volume.sqlite(ORDERS)
     start = volume.index()

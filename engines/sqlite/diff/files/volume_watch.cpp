@@ -67,9 +67,15 @@ class VolumeCommitWatch final : public CommitWatch {
     });
     CommitEffects effects{.owner_host = after_.owner_host()};
     std::set<PathEnd> databases;
-    for (const auto& [name, path] : touched_paths(changes)) {
+    const std::map<PathEnd, std::string> paths = touched_paths(changes);
+    std::set<InodeId> newly_named;
+    for (const volume::NameRow& row : changes.names) {
+      if (row.inode != 0 && is_chosen(paths.at({row.directory, row.name})))
+        newly_named.insert(row.inode);
+    }
+    for (const auto& [name, path] : paths) {
       const PathEnd database{name.directory, without_journal_suffix(name.name)};
-      if (is_chosen(path)) list_file(name, path, effects);
+      if (is_chosen(path)) list_file(name, path, newly_named, effects);
       if (is_chosen(path) && !state.is_importing) {
         databases.insert(database);
       } else {
@@ -111,13 +117,15 @@ class VolumeCommitWatch final : public CommitWatch {
     return paths;
   }
 
-  void list_file(const PathEnd& name, const std::string& path, CommitEffects& effects) {
-    const bool has_existed = before_.find(name).id != 0;
+  void list_file(const PathEnd& name, const std::string& path, const std::set<InodeId>& newly_named,
+                 CommitEffects& effects) {
+    const InodeId former = before_.find(name).id;
+    const bool has_existed = former != 0;
     const bool exists = after_.find(name).id != 0;
     if (!choice_.tables.empty() || (!has_existed && !exists)) return;
-    // SQLite deletes its own files all the time.
+    // SQLite deletes its own files all the time, and many programs rename each file they write.
     const bool is_of_sqlite = without_journal_suffix(path) != path || path.ends_with("-shm");
-    if (choice_.is_only_deleted && (exists || is_of_sqlite)) return;
+    if (choice_.is_only_deleted && (exists || is_of_sqlite || newly_named.contains(former))) return;
     effects.files[path] = !exists       ? FileChange::deleted
                           : has_existed ? FileChange::changed
                                         : FileChange::added;
