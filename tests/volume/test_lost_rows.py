@@ -126,6 +126,7 @@ def test_lost_files_are_found_and_exported(volume, tmp_path):
 
 def test_renamed_files_do_not_bury_a_deleted_one(volume):
     volume.host.shell("mkdir up; for f in a b c; do echo $f > up/new; mv up/new up/$f; done; rm up/a; mv up/b trash")
+    volume.host.shell("sqlite3 new.db 'CREATE TABLE t AS SELECT 1'; mv new.db built.db")
     assert [commit["text"] for commit in volume.lines("log", "--deleted")] == ["up/a deleted"]
     within = volume.lines("log", "--deleted", "--file", "up")
     assert [commit["text"] for commit in within] == ["up/a deleted", "up/b deleted"]

@@ -75,8 +75,13 @@ class VolumeCommitWatch final : public CommitWatch {
     }
     for (const auto& [name, path] : paths) {
       const PathEnd database{name.directory, without_journal_suffix(name.name)};
-      if (is_chosen(path)) list_file(name, path, newly_named, effects);
-      if (is_chosen(path) && !state.is_importing) {
+      // Many programs write each file under a temporary name, which would bury the real deletions.
+      const InodeId former = before_.find(name).id;
+      const bool is_renamed =
+          choice_.is_only_deleted && newly_named.contains(former) && after_.find(name).id == 0;
+      const bool may_lose_rows = !is_renamed || changes.written.contains(former);
+      if (is_chosen(path) && !is_renamed) list_file(name, path, effects);
+      if (is_chosen(path) && may_lose_rows && !state.is_importing) {
         databases.insert(database);
       } else {
         followed_.erase(database);
@@ -117,15 +122,13 @@ class VolumeCommitWatch final : public CommitWatch {
     return paths;
   }
 
-  void list_file(const PathEnd& name, const std::string& path, const std::set<InodeId>& newly_named,
-                 CommitEffects& effects) {
-    const InodeId former = before_.find(name).id;
-    const bool has_existed = former != 0;
+  void list_file(const PathEnd& name, const std::string& path, CommitEffects& effects) {
+    const bool has_existed = before_.find(name).id != 0;
     const bool exists = after_.find(name).id != 0;
     if (!choice_.tables.empty() || (!has_existed && !exists)) return;
-    // SQLite deletes its own files all the time, and many programs rename each file they write.
+    // SQLite deletes its own files all the time.
     const bool is_of_sqlite = without_journal_suffix(path) != path || path.ends_with("-shm");
-    if (choice_.is_only_deleted && (exists || is_of_sqlite || newly_named.contains(former))) return;
+    if (choice_.is_only_deleted && (exists || is_of_sqlite)) return;
     effects.files[path] = !exists       ? FileChange::deleted
                           : has_existed ? FileChange::changed
                                         : FileChange::added;
