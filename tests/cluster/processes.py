@@ -254,9 +254,16 @@ class Cluster:
         """All nodes have the same content, as they find themselves."""
         names = names or tuple(self.nodes)
         self.wait_members(*names, settled=True)
-        response = self.leader().request("POST", "/v1/cluster/verify", {"timeout_ms": VERIFY_TIMEOUT_MS}, timeout_s=90)
-        assert response.status_code == 200, response.text
-        report = response.json()
+        report = None
+
+        def is_final():
+            nonlocal report
+            response = self.leader().request("POST", "/v1/cluster/verify", {"timeout_ms": VERIFY_TIMEOUT_MS}, timeout_s=90)
+            assert response.status_code == 200, response.text
+            report = response.json()
+            # It may still leave out a node that has just reopened its copy.
+            return report["equal"] or not all("has no copy" in each for each in report["differences"])
+        wait_until(is_final, 5)
         assert report["equal"] is True and report["differences"] == [], report
         assert sorted(node["id"] for node in report["nodes"]) == sorted(names)
         assert not any("not_compared" in node for node in report["nodes"]), report

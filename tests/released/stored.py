@@ -46,7 +46,12 @@ class Stored(Deployment):
         assert copies == [copies[0]] * sum(node["role"] != "witness" for node in status["nodes"])
 
     def verify(self) -> Json:
-        return self.first().call("POST", "/v1/cluster/verify", json={"timeout_ms": 60_000})
+        """A comparison may still leave out a node that has just reopened its copy, as after an upgrade."""
+        def compare() -> Json:
+            report = self.first().call("POST", "/v1/cluster/verify", json={"timeout_ms": 60_000})
+            is_early = report["differences"] and all("has no copy" in each for each in report["differences"])
+            return None if is_early else report
+        return self.wait_until(compare)
 
     def check_cluster(self) -> None:
         status = self.wait_settled()
