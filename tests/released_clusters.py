@@ -19,6 +19,8 @@ FOUNDING = ("--db", "--backup", "--mode", "--cluster-id")
 UNUSUAL = ("--node-id", "--config", "--data-dir", "--engine")
 # These tests show the very first start, with its term and indexes.
 FIRST_START = "from_top_to_bottom"
+# The upgrade from 0.2 needs more room than these tests' disks have, and adds a snapshot to a backup.
+WITHOUT_CONVERSION = ("test_full_disk.py", "test_a_snapshot_that_is_lost_is_replaced")
 
 
 def note_release(databases: Iterable[Path]) -> None:
@@ -35,8 +37,11 @@ def patch_server(module: Any) -> None:
         founding = [pair for pair in itertools.pairwise(words) if pair[0] in FOUNDING]
         named = [server.folder / name for option, value in founding if option in FOUNDING[:2]
                  for name in value.split(",")]
+        named = named or [server.folder / name for name in server.environment.get("QUORATE_DB", "").split(",") if name]
         databases = named or [server.folder / node / "data.db" for node in ("n1", "n2", "n3")]
-        is_usual = not set(UNUSUAL) & set(words) and FIRST_START not in os.environ["PYTEST_CURRENT_TEST"]
+        test, version = os.environ["PYTEST_CURRENT_TEST"], os.environ["RELEASED_VERSION"]
+        is_new = version == "0.2" and any(name in test for name in WITHOUT_CONVERSION)
+        is_usual = not set(UNUSUAL) & set(words) and FIRST_START not in test and not is_new
         if server.process is None and is_usual and not any(map(os.path.lexists, databases)):
             creator = module.Server(server.folder, *itertools.chain(*founding))
             creator.environment = server.environment
@@ -46,9 +51,10 @@ def patch_server(module: Any) -> None:
             assert creator.stop() == 0, creator.log()
             creator.log_path.unlink()
             note_release(databases)
-        # PostgreSQL keeps no trace of the release, so its operator has to name one before 0.4.
-        if "--engine" in words and os.environ["RELEASED_VERSION"] < "0.4":
-            server.environment["QUORATE_COMPATIBILITY"] = os.environ["RELEASED_VERSION"]
+        # PostgreSQL keeps no trace of the release, so its operator has to name one before 0.4. With --config, today's
+        # binary creates the cluster.
+        if is_new or ({"--engine", "--config"} & set(words) and version < "0.4"):
+            server.environment["QUORATE_COMPATIBILITY"] = version
         return start(server, *arguments, **options)
 
     module.Server.start = create_and_start

@@ -23,6 +23,7 @@ release_binary() {
   kept=$(kept_release "$commit")
   if [[ ! -x $kept ]]; then
     echo "dev: building the release $1" >&2
+    [[ $commit != 661975b* ]] || install_packages librhonabwy-dev >&2
     rm -rf "$source"
     mkdir -p "$source" "${kept%/*}"
     unpack_release "$commit" "$source"
