@@ -14,6 +14,7 @@ add_executable(quorate-sim
   restores.cpp
   saboteur.cpp
   scheduler.cpp
+  seed_workers.cpp
   sequences.cpp
   members.cpp
   sim_disk.cpp
@@ -29,6 +30,8 @@ add_executable(quorate-sim
 target_link_libraries(quorate-sim PRIVATE quorate_core quorate_engines quorate_allocator CLI11::CLI11)
 add_test(NAME sim COMMAND quorate-sim --seeds 50)
 add_test(NAME sim_replay COMMAND quorate-sim --twice --seeds 5)
+add_test(NAME sim_names_failed_seeds COMMAND quorate-sim --rule persist_before_reply --seeds 2)
+set_tests_properties(sim_names_failed_seeds PROPERTIES PASS_REGULAR_EXPRESSION "FAILED seed 0: [^\n]+\n.*replay")
 add_test(NAME sim_more COMMAND quorate-sim --first 50 --seeds 250)
 add_test(NAME sim_replay_more COMMAND quorate-sim --twice --first 5 --seeds 35)
 set_tests_properties(sim_more sim_replay_more PROPERTIES LABELS long)

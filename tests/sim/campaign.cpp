@@ -1,13 +1,11 @@
 #include "tests/sim/campaign.hpp"
 
 #include <algorithm>
-#include <atomic>
 #include <chrono>
-#include <condition_variable>
 #include <cstdio>
-#include <mutex>
-#include <thread>
 #include <vector>
+
+#include "tests/sim/seed_workers.hpp"
 
 namespace quorate::sim {
 namespace {
@@ -27,35 +25,31 @@ unsigned long long number(std::uint64_t value) {
 class Campaign {
  public:
   Campaign(std::uint64_t first, std::uint64_t count, std::optional<Rule> broken)
-      : first_(first), count_(count), broken_(broken), next_(first) {}
+      : first_(first), count_(count), broken_(broken) {}
 
   int run() {
-    std::jthread reporter([this](const std::stop_token& stop) { report_progress(stop); });
-    on_all_cores([this] { work(); });
-    reporter.request_stop();
-    reporter.join();
+    run_on_all_cores(first_, count_, broken_, [this](SeedOutcome outcome) {
+      take(std::move(outcome));
+      report_progress();
+      return true;
+    });
     print_totals();
     std::ranges::sort(failures_, {}, &Failure::seed);
     for (const Failure& failure : failures_) {
       std::printf("FAILED seed %llu: %s\n  replay: ./dev sim --seed %llu\n", number(failure.seed),
                   failure.what.c_str(), number(failure.seed));
     }
-    return failures_.empty() ? 0 : 1;
+    return failures_.empty() && done_ == count_ ? 0 : 1;
   }
 
  private:
-  void work() {
-    for (std::uint64_t seed = next_++; seed < first_ + count_; seed = next_++) {
-      Summary summary;
-      auto violation = violation_of(seed, broken_, summary);
-      const std::lock_guard lock(mutex_);
-      ++done_;
-      if (violation) {
-        std::fprintf(stderr, "seed %llu failed\n", number(seed));
-        failures_.push_back({seed, std::move(*violation)});
-      } else {
-        add(summary);
-      }
+  void take(SeedOutcome outcome) {
+    ++done_;
+    if (outcome.violation) {
+      std::fprintf(stderr, "seed %llu failed\n", number(outcome.seed));
+      failures_.push_back({outcome.seed, std::move(*outcome.violation)});
+    } else {
+      add(outcome.summary);
     }
   }
 
@@ -90,20 +84,17 @@ class Campaign {
       total_.databases.*count += one.databases.*count;
   }
 
-  void report_progress(const std::stop_token& stop) {
-    const auto began = std::chrono::steady_clock::now();
-    std::condition_variable_any stopped;
-    std::unique_lock lock(mutex_);
-    while (
-        !stopped.wait_for(lock, stop, kProgressInterval, [&] { return stop.stop_requested(); })) {
-      const std::chrono::duration<double> elapsed = std::chrono::steady_clock::now() - began;
-      std::fprintf(stderr, "%llu of %llu seeds, %.1f a second, %zu failed\n", number(done_),
-                   number(count_), static_cast<double>(done_) / elapsed.count(), failures_.size());
-    }
+  void report_progress() {
+    const auto now = std::chrono::steady_clock::now();
+    if (now < reported_ + kProgressInterval) return;
+    reported_ = now;
+    const std::chrono::duration<double> elapsed = now - began_;
+    std::fprintf(stderr, "%llu of %llu seeds, %.1f a second, %zu failed\n", number(done_),
+                 number(count_), static_cast<double>(done_) / elapsed.count(), failures_.size());
   }
 
   void print_totals() const {
-    std::printf("%llu seeds, %llu events\n", number(count_), number(total_.events));
+    std::printf("%llu seeds, %llu events\n", number(done_), number(total_.events));
     std::printf("  clients:  %llu writes applied, %llu not applied, %llu unknown; %llu reads\n",
                 number(total_.applied), number(total_.not_applied), number(total_.unknown),
                 number(total_.reads));
@@ -140,33 +131,14 @@ class Campaign {
   const std::uint64_t first_;
   const std::uint64_t count_;
   const std::optional<Rule> broken_;
-  std::atomic<std::uint64_t> next_;
-  // Guards done_, total_ and failures_.
-  std::mutex mutex_;
+  const std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
+  std::chrono::steady_clock::time_point reported_ = began_;
   std::uint64_t done_ = 0;
   Summary total_;
   std::vector<Failure> failures_;
 };
 
 }  // namespace
-
-void on_all_cores(const std::function<void()>& work) {
-  std::vector<std::jthread> threads;
-  for (unsigned i = 0; i < std::max(1U, std::thread::hardware_concurrency()); ++i)
-    threads.emplace_back(work);
-}
-
-std::optional<std::string> violation_of(std::uint64_t seed, std::optional<Rule> broken,
-                                        Summary& summary) {
-  try {
-    World world(seed, broken, false);
-    summary = world.run();
-    return std::nullopt;
-  } catch (const std::exception& failure) {
-    // Either a Violation or an exception caused by a response that lacks a required value.
-    return failure.what();
-  }
-}
 
 int run_seeds(std::uint64_t first, std::uint64_t count, std::optional<Rule> broken) {
   return Campaign(first, count, broken).run();

@@ -3,13 +3,12 @@
 #include <algorithm>
 #include <array>
 #include <cstdio>
-#include <mutex>
 #include <optional>
 #include <string>
 #include <utility>
 
-#include "tests/sim/campaign.hpp"
 #include "tests/sim/control_seeds.hpp"
+#include "tests/sim/seed_workers.hpp"
 
 namespace quorate::sim {
 namespace {
@@ -53,24 +52,11 @@ struct Noticed {
 // Returns the first seed that notices the broken rule. Several seeds run at once, but none is
 // started after one has noticed.
 std::optional<Noticed> notice(Rule rule, std::uint64_t limit) {
-  // Guards next and first.
-  std::mutex mutex;
-  std::uint64_t next = 0;
   std::optional<Noticed> first;
-  on_all_cores([&] {
-    for (;;) {
-      std::uint64_t seed = 0;
-      {
-        const std::lock_guard lock(mutex);
-        if (next == limit || first) return;
-        seed = next++;
-      }
-      Summary summary;
-      std::optional<std::string> violation = violation_of(seed, rule, summary);
-      const std::lock_guard lock(mutex);
-      if (violation && (!first || seed < first->seed))
-        first = {.seed = seed, .violation = std::move(*violation)};
-    }
+  run_on_all_cores(0, limit, rule, [&](SeedOutcome outcome) {
+    if (outcome.violation && (!first || outcome.seed < first->seed))
+      first = {.seed = outcome.seed, .violation = std::move(*outcome.violation)};
+    return !first;
   });
   return first;
 }
@@ -78,8 +64,7 @@ std::optional<Noticed> notice(Rule rule, std::uint64_t limit) {
 std::optional<Noticed> notice_with_stored_seed(Rule rule) {
   for (const auto& [stored, seed] : kControlSeeds) {
     if (stored != rule) continue;
-    Summary summary;
-    if (auto violation = violation_of(seed, rule, summary))
+    if (auto violation = run_seed(seed, rule).violation)
       return Noticed{.seed = seed, .violation = std::move(*violation)};
   }
   return std::nullopt;
