@@ -40,9 +40,11 @@ def test_the_journals_of_a_replicated_file_are_never_local(host):
     assert files_of(first.start()) == {"a", "a-journal", "a-wal", "tmp/old", "tmp/old-wal", "d/b", "d/b-wal"}
 
 
-def test_only_the_shm_of_a_database_is_local(host, take_over, connect):
+def test_only_the_shm_of_a_database_in_wal_mode_is_local(host, take_over, connect):
     first = host(lease_ms=SHORT_LEASE_MS)
     connect(first / "app.db").run("PRAGMA journal_mode = WAL", "CREATE TABLE t (a)")
+    for tenant in ("acme", "acme-shm"):
+        connect(first / tenant).run("CREATE TABLE t (a)")
     first.shell("cp app.db copy; mkdir copy-shm; echo x | tee alone-shm text text-shm copy-shm/a")
     before = files_of(first)
     assert before - files_of(take_over(first)) == {"app.db-shm"}

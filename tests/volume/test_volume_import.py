@@ -63,7 +63,11 @@ def test_a_killed_application_keeps_its_wal_but_no_pipe(host, connect, tmp_path)
     writer.process.kill()
     writer.process.wait(PATIENCE_S)
     assert (data / "app.db-shm").exists()
+    for tenant in ("acme", "acme-shm"):
+        with contextlib.closing(sqlite3.connect(data / tenant)) as database:
+            database.execute("CREATE TABLE t AS SELECT 8")
     owner = host("--import", path=data)
+    assert connect(owner / "acme-shm").value("SELECT * FROM t") == 8
     assert "pipe is a socket or a pipe" in owner.log()
     assert connect(owner / "app.db").value("SELECT * FROM t") == 7
 

@@ -5,6 +5,7 @@
 
 #include "clients/volume/copy/copy_progress.hpp"
 #include "clients/volume/copy/escaped_name.hpp"
+#include "clients/volume/tree/wal_index_name.hpp"
 #include "core/storage/file.hpp"
 
 namespace quorate::volume {
@@ -47,13 +48,11 @@ class StoredChecksums {
 
 // SQLite rebuilds it, and a volume does not replicate it.
 bool is_original_wal_index(const SourceFile& file) {
-  constexpr std::string_view kSuffix = "-shm";
-  constexpr std::string_view kDatabaseMark = "SQLite format 3";
-  if (!S_ISREG(file.status.st_mode) || !file.path.ends_with(kSuffix)) return false;
-  const File database(file.path.substr(0, file.path.size() - kSuffix.size()),
-                      O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
-  std::string start;
-  return read_at(database, 0, kDatabaseMark.size(), start) && start == kDatabaseMark;
+  const std::optional<std::string_view> path = database_of_wal_index(file.path);
+  if (!path || !S_ISREG(file.status.st_mode)) return false;
+  const File database(*path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
+  std::string header;
+  return read_at(database, 0, kWalModeHeaderBytes, header) && is_in_wal_mode(header);
 }
 
 class ImportChecker {

@@ -4,6 +4,8 @@
 
 #include <algorithm>
 
+#include "clients/volume/tree/wal_index_name.hpp"
+
 namespace quorate::volume {
 
 TreePath LocalNames::path_of(InodeId directory, std::string_view name,
@@ -41,15 +43,14 @@ Locality LocalNames::locality_of(InodeId directory, std::string_view name,
 
 OrObstacle<Locality> LocalNames::locality_of_new(InodeId directory, std::string_view name,
                                                  std::uint32_t mode) const {
-  constexpr std::string_view suffix = "-shm";
-  constexpr std::string_view magic("SQLite format 3\0", 16);
-  if (S_ISREG(mode) && name.ends_with(suffix)) {
-    if (const TreeName* const sibling =
-            tree_.names().find(directory, name.substr(0, name.size() - suffix.size()))) {
-      const OrObstacle<std::string> header = tree_.blocks().read(sibling->inode, 0, magic.size());
-      if (!header) return blocked_by(header);
-      if (*header == magic) return Locality::by_kind;
-    }
+  const std::optional<std::string_view> database = database_of_wal_index(name);
+  const TreeName* const sibling =
+      database && S_ISREG(mode) ? tree_.names().find(directory, *database) : nullptr;
+  if (sibling != nullptr) {
+    const OrObstacle<std::string> header =
+        tree_.blocks().read(sibling->inode, 0, kWalModeHeaderBytes);
+    if (!header) return blocked_by(header);
+    if (is_in_wal_mode(*header)) return Locality::by_kind;
   }
   return locality_of(directory, name, mode);
 }
