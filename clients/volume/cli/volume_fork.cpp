@@ -41,7 +41,10 @@ Result<FoundVolume> VolumeFork::create(const std::string& at) {
   server_.options.time = usual_time;
   must_delete_ = created || created.error().outcome != Outcome::not_applied;
   if (!created) return fail(created);
-  return find_volume(server_.cluster(), name_, end_of_patience());
+  Result<FoundVolume> found = find_volume(server_.cluster(), name_, end_of_patience());
+  if (!found && !at.empty() && found.error().reason == ErrorReason::not_a_volume)
+    found.error().message = "At " + at + ", the database " + volume_ + " was not a volume.";
+  return found;
 }
 
 }  // namespace quorate::volume
