@@ -12,6 +12,7 @@
 #include "engines/sqlite/diff/file_pages.hpp"
 #include "engines/sqlite/diff/files/file_differences.hpp"
 #include "engines/sqlite/diff/files/inner_database.hpp"
+#include "engines/sqlite/diff/renumbered_rows.hpp"
 #include "engines/sqlite/diff/reversal/reversal_script.hpp"
 #include "server/diff/diff_job.hpp"
 #include "server/diff/two_states.hpp"
@@ -68,16 +69,23 @@ void write_row_differences(const DiffJob& job, const diff::StateComparison& comp
   }
   std::vector<std::uint64_t> totals;
   std::set<std::string> virtual_tables;
+  std::vector<std::string> renumbered;
   for (const diff::TableDifference& table : comparison.tables()) {
     const diff::RowCounts rows = table.count();
     if (totals.emplace_back(diff::total_of(rows)) == 0) continue;
     write_table_counts(job, table, rows);
+    if (diff::may_be_renumbered(comparison, table)) renumbered.push_back(table.name);
     const auto* const found = comparison.later_schema().find(table.name);
     if (found != nullptr && !found->listed.owner.empty())
       virtual_tables.insert(found->listed.owner);
   }
   for (const std::string& name : virtual_tables)
     job.write_note("The virtual table " + name + " is shown as the tables that hold its data.");
+  for (const std::string& name : renumbered) {
+    job.write_note("The table " + name +
+                   " has no primary key, and a VACUUM or a schema change may have renumbered its "
+                   "rows. A row that is shown as deleted may still exist.");
+  }
   for (std::size_t i = 0; i < totals.size(); ++i)
     write_first_rows(job, comparison.tables()[i],
                      std::min(totals[i], job.wanted.limit.value_or(kDefaultRowsOfDiff)));

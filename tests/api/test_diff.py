@@ -121,6 +121,35 @@ def test_a_conflict_changes_nothing_and_is_named(server, tmp_path):
         assert shell(path, ".dump").stdout == before, later
 
 
+@pytest.mark.parametrize("key", ["INTEGER PRIMARY KEY", ""])
+def test_values_never_go_into_another_column_that_has_taken_their_name(server, tmp_path, key):
+    database = Database(server, f"CREATE TABLE n (id {key}, twice AS (2 * id), price)", "INSERT INTO n VALUES (1, 19.99)")
+    database.write("DELETE FROM n")
+    script = database.reversal("--deleted").stdout
+    database.write("ALTER TABLE n ADD note")
+    database.run("db", "export", database.name, tmp_path / "copy")
+    assert shell(tmp_path / "copy", script + "SELECT * FROM n;").stdout.endswith("1|2|19.99|\n")
+    database.write("ALTER TABLE n RENAME price TO euros", "ALTER TABLE n ADD price")
+    refused = database.run("sql", "--database", database.name, text=script)
+    assert refused.returncode != 0 and "have been altered since" in refused.stderr
+    assert database.rows() == []
+
+
+def test_a_table_that_the_script_would_take_for_its_own_row_is_refused(server):
+    database = Database(server, "CREATE TABLE new (id INTEGER PRIMARY KEY, row_id)", "INSERT INTO new VALUES (1, 2)")
+    database.write("DELETE FROM new")
+    done = database.reversal(table="new")
+    assert (done.returncode, done.stdout) == (1, "") and "script's own rows" in done.stderr
+
+
+def test_a_diff_warns_of_rows_that_a_vacuum_has_renumbered(server):
+    database = Database(server, "CREATE TABLE n (v)", "INSERT INTO n VALUES (1), (2), (3)")
+    deletion = database.write("DELETE FROM n WHERE v = 1")
+    database.write("VACUUM")
+    assert not database.lines(f"diff?from={database.start}&to={deletion}&deleted=true", "note")
+    assert "renumbered" in database.run("db", "diff", database.name, "--from", deletion, "--deleted").stderr
+
+
 def test_what_is_uncertain_is_refused(server):
     database = Database(server, TABLE, CHILD, ROWS, "INSERT INTO child VALUES (1), (3)", "CREATE TABLE gone (v)",
                         "CREATE TABLE altered (v)", "CREATE VIRTUAL TABLE words USING fts5 (v)",

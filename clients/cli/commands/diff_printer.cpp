@@ -154,8 +154,9 @@ void DiffPrinter::print(const JsonTree& line) {
 
 void DiffPrinter::conclude_log(const std::string& database) {
   if (last_commit_.is_null()) {
-    std::cerr << "quorate: The backup has no such commits " << range_
-              << ". A misspelled --table or --file matches none.\n";
+    std::cerr
+        << "quorate: The backup has no such commits " << range_
+        << ". A misspelled --table or --file matches none. A path begins at the volume's top.\n";
   } else if (format_ == Format::text) {
     const auto index = last_commit_.at("index").get<std::uint64_t>();
     std::cerr << fmt::format(

@@ -21,6 +21,7 @@ void put_rowid_first(RowLayout& layout) {
     if (column) ++*column;
   }
   layout.key = {{.column = 0}};
+  layout.has_primary_key = false;
 }
 
 }  // namespace

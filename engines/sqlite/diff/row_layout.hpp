@@ -34,6 +34,7 @@ struct RowLayout {
   // The column of each field of a record; nullopt for a generated one.
   std::vector<std::optional<std::size_t>> fields = {};
   std::vector<KeyPart> key = {};
+  bool has_primary_key = true;
   bool has_rowid = true;
   // The key's only column is the rowid.
   bool is_keyed_by_rowid = false;

@@ -5,7 +5,9 @@
 #include <utility>
 
 #include "core/sql/sql_lexer.hpp"
+#include "core/util/ascii.hpp"
 #include "core/util/quoting.hpp"
+#include "engines/sqlite/diff/renumbered_rows.hpp"
 #include "engines/sqlite/diff/reversal/exact_literal.hpp"
 
 namespace quorate::diff {
@@ -21,6 +23,12 @@ constexpr std::string_view kForkAdvice =
                                 std::string(advice)});
 }
 
+// In a trigger's statement on a table named "new", NEW.x means that table's column if it has one.
+bool is_named_like_staged(const RowLayout::Column& column) {
+  const std::string name = to_lower(column.name);
+  return name == "row_id" || name.starts_with("before_") || name.starts_with("after_");
+}
+
 void check_reversible(const StateComparison& comparison, const std::string& name) {
   const ImageSchema::Table* const was = comparison.earlier_schema().find(name);
   const ImageSchema::Table* const is = comparison.later_schema().find(name);
@@ -33,6 +41,8 @@ void check_reversible(const StateComparison& comparison, const std::string& name
     refuse_reversal(name, "its columns or its key changed between the two points");
   if (layout.has_rowid && layout.rowid_name.empty())
     refuse_reversal(name, "its columns hide the rowid");
+  if (equal_ignoring_case(name, "new") && std::ranges::any_of(layout.columns, is_named_like_staged))
+    refuse_reversal(name, "its name and a column's are those of the script's own rows");
   // SQL has no escapes for names.
   if (!is_plain_text(name) ||
       !std::ranges::all_of(layout.columns, is_plain_text, &RowLayout::Column::name) ||
@@ -77,45 +87,12 @@ void name_triggers(const ImageSchema& schema, ReversedTable& table, ReversalPlan
   plan.notes.push_back("The SQL fires triggers of " + name + ": " + triggers + ".");
 }
 
-// Returns how many statements it takes at least to get from one schema to the other.
-std::uint32_t fewest_schema_statements(const ImageSchema& earlier, const ImageSchema& later) {
-  std::uint32_t created = 0;
-  bool differs = earlier.objects().size() != later.objects().size();
-  for (const auto& [id, object] : later.objects()) {
-    if (const auto was = earlier.objects().find(id); was != earlier.objects().end()) {
-      differs = differs || was->second.sql != object.sql;
-    } else if (const auto* table = later.find(id.second);
-               table == nullptr || table->listed.owner.empty()) {
-      ++created;
-    }
-  }
-  return std::max(created, differs ? 1U : 0U);
-}
-
-// A row with a lower rowid appears as changed, or as inserted before a deleted one.
-bool may_have_moved_rows(TableDifference whole) {
-  whole.is_only_deleted = false;
-  bool has_inserted = false;
-  bool has_moved = false;
-  whole.for_each_row([&](const DecodedRow* before, const DecodedRow* after) {
-    has_inserted = has_inserted || before == nullptr;
-    has_moved = before != nullptr && (after != nullptr || has_inserted);
-    return !has_moved;
-  });
-  return has_moved;
-}
-
 // The whole difference leads to the earlier rows however they are paired. A part of it does not,
 // and triggers would fire for the wrong rows.
 void check_rowids_kept(const StateComparison& comparison, const ReversedTable& table) {
   const TableDifference& difference = *table.difference;
   if (!difference.is_only_deleted && table.trigger_words.empty()) return;
-  if (!first_keyword(table.definition, {"PRIMARY"}).empty()) return;
-  const std::uint32_t statements =
-      difference.after.image.schema_cookie() - difference.before.image.schema_cookie();
-  if (statements !=
-          fewest_schema_statements(comparison.earlier_schema(), comparison.later_schema()) &&
-      may_have_moved_rows(difference))
+  if (may_be_renumbered(comparison, difference))
     refuse_reversal(difference.name,
                     "it has no primary key, and a VACUUM or a schema change between the two points "
                     "may have renumbered its rows",

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 #include <vector>
 
 #include "core/util/quoting.hpp"
@@ -216,9 +217,24 @@ std::string StagedRows::list_conflicts() const {
       name_, inserts ? row_exists(has_same_key) : "NOT " + row_exists(has_values("after")));
 }
 
+// A name may have passed to another column, as when a migration changes a unit. Only columns that
+// were added at the end leave no doubt.
+std::string StagedRows::lacks_columns() const {
+  std::vector<std::string> places;
+  for (const RowLayout::Column& each :
+       layout_.columns | std::views::drop(layout_.has_primary_key ? 0 : 1))
+    places.push_back(fmt::format("({}, {})", places.size(), quoted_text(each.name)));
+  return fmt::format(
+      "(SELECT count(*) FROM pragma_table_info({}, 'main')\n"
+      "      WHERE (cid, name) IN (VALUES {})) <> {}",
+      quoted_text(table_.difference->name), fmt::join(places, ", "), places.size());
+}
+
 std::string StagedRows::checks_before() const {
   std::string sql = rollback_if(fmt::format("(SELECT count(*) FROM {}) <> {}", name_, count()),
                                 "the script is incomplete");
+  sql += rollback_if(lacks_columns(),
+                     fmt::format("the columns of {} have been altered since", target_));
   if (action_ == Action::insert) return sql;
   sql += rollback_if(for_any("NOT " + row_exists(has_values("after"))),
                      fmt::format("in {}, {}", target_, kRowWritten));

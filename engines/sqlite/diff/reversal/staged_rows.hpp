@@ -51,6 +51,7 @@ class StagedRows {
   std::string has_values(std::string_view state) const;
   std::string row_exists(const std::string& more) const;
   std::string for_any(const std::string& condition) const;
+  std::string lacks_columns() const;
   std::string_view conflict_policy() const;
   std::string statement() const;
   std::string insertion() const;
