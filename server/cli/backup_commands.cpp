@@ -49,8 +49,7 @@ Result<void> print_backed_up_databases(BackupStore& store, const BackupCatalog& 
                                        const std::string& only) {
   const bool has_key = check_key(store, catalog).has_value();
   BackupReader reader(store, catalog);
-  auto found = has_key ? list_backed_up_databases(reader, std::numeric_limits<Index>::max())
-                       : BackedUpDatabases();
+  auto found = has_key ? list_backed_up_databases(reader, 0) : BackedUpDatabases();
   // The catalog may hold only users and settings.
   if (has_key && found && found->empty() && catalog.losses.empty()) return {};
   for (const BackupManifest& manifest : catalog.manifests) {

@@ -11,6 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import Any
 
+import pytest
 import requests
 from backups import EVERY, report, restored_rows, run, wait_for_backup, wait_until
 from conftest import Server, assert_problem
@@ -221,6 +222,48 @@ def test_a_damaged_log_is_followed_by_new_snapshots(make_server: MakeServer, tmp
     assert fork(server, "all", "shop", now()).rows(ROWS) == [[1], [2], [3], [4]]
     assert fork(server, "early", "shop", early).rows(ROWS) == [[1]]
     assert "is damaged" in refused(server, "shop", lost, 500, "corrupt")
+
+
+@pytest.mark.parametrize("harm", ["missing", "missing at a start", "damaged at a start"])
+def test_a_lost_snapshot_of_an_idle_database_is_replaced(make_server: MakeServer, tmp_path: Path, harm: str) -> None:
+    server = make_server("--db", tmp_path / "data.db")
+    with_row(server, "idle", 7)
+    with_row(server, "sound")
+    assert server.stop() == 0
+    server = serve(make_server, tmp_path)
+    idle, sound = id_of(server, "idle"), id_of(server, "sound")
+    (part,), kept = parts_of(tmp_path, idle), parts_of(tmp_path, sound)
+    if harm != "missing":
+        assert server.stop() == 0
+    if harm.startswith("missing"):
+        part.unlink()
+    else:
+        part.write_bytes(b"damaged")
+    if harm != "missing":
+        server = serve(make_server, tmp_path)
+    wait_until(server, lambda: set(parts_of(tmp_path, idle)) - {part})
+    wait_for_backup(server)
+    assert restored_rows(tmp_path / "backups", tmp_path / "r.db", ROWS, "--database", "idle") == [[7]]
+    assert "the database idle is missing or damaged" in server.log() and parts_of(tmp_path, sound) == kept
+
+
+def test_the_list_keeps_each_deletion_after_later_snapshots(make_server: MakeServer, tmp_path: Path) -> None:
+    server = serve(make_server, tmp_path, *SNAPSHOTS)
+    with_row(server, "old")
+    wait_for_manifest(server, tmp_path)
+    assert server.stop() == 0
+    server = serve(make_server, tmp_path)
+    last_writes = {"old": insert(Tenant(server, "old"), 2), "brief": insert(with_row(server, "brief"), 2)}
+    for name in last_writes:
+        assert server.session.delete(f"{server.url}/v1/databases/{name}").status_code == 204
+    wait_for_backup(server)
+    assert server.stop() == 0
+    wait_for_manifest(serve(make_server, tmp_path, *SNAPSHOTS), tmp_path)
+    listed = dict(re.findall(r"database (\w+), .* deleted after index (\d+)",
+                             run("backup", "list", "--from", tmp_path / "backups").stdout))
+    for name in last_writes:
+        choice = ("--database", name, "--to", listed[name])
+        assert restored_rows(tmp_path / "backups", tmp_path / f"{name}.db", ROWS, *choice) == [[1], [2]]
 
 
 def test_large_writes_that_overlap_snapshots_and_each_other(make_server: MakeServer, tmp_path: Path) -> None:

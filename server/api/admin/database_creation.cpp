@@ -129,9 +129,11 @@ class DatabaseCreation {
   awaitable<Result<void>> copy_from_backup(PendingBase& base) {
     const BackupOptions backup = services_.settings.applied().backup_options();
     if (backup.to.empty()) {
-      co_return fail(ErrorCode::malformed_request,
-                     "\"at\" requires a continuous backup, and this server has no --backup-to. "
-                     "Without \"at\", the database is forked as it is now.");
+      co_return fail(
+          ErrorCode::malformed_request,
+          "\"at\" requires a continuous backup, and this server has no --backup-to, or its "
+          "backups are paused. "
+          "Without \"at\", the database is forked as it is now.");
     }
     PendingBase::Writer write = [this, backup](const std::filesystem::path& target) {
       return copy_past_database(services_.process.cluster, backup,

@@ -1,5 +1,8 @@
 #include "server/backup/format/database_list.hpp"
 
+#include <algorithm>
+#include <iterator>
+#include <limits>
 #include <utility>
 
 namespace quorate {
@@ -13,42 +16,51 @@ void note_living(BackedUpDatabases& databases, const DatabaseInfo& info, Index i
                           .is_volume = info.is_volume};
 }
 
+// Takes the catalog through its changes in the log, up to that index.
+Result<void> follow_catalog(BackupReader& reader, Catalog& catalog, Index until,
+                            BackedUpDatabases& databases) {
+  std::vector<BackupLog> logs;
+  std::ranges::copy_if(reader.files().logs, std::back_inserter(logs), [&](const BackupLog& log) {
+    return log.changes_catalog && log.first <= until && log.last > catalog.position().index;
+  });
+  const auto take = [&](const Entry& entry) -> Result<bool> {
+    if (entry.index > until) return false;
+    const bool has_existed = catalog.find(entry.database) != nullptr;
+    if (entry.kind != EntryKind::catalog || !catalog.apply(entry)) return true;
+    if (const DatabaseRecord* const record = catalog.find(entry.database))
+      note_living(databases, record->info, entry.index);
+    else if (has_existed && databases.contains(entry.database))
+      databases.at(entry.database).last_index = entry.index - 1;
+    return true;
+  };
+  return reader.read(logs, catalog.position().index, take);
+}
+
 }  // namespace
 
 Result<BackedUpDatabases> list_backed_up_databases(BackupReader& reader, Index from) {
   BackedUpDatabases databases;
-  std::optional<Catalog> start;
-  Index latest = 0;
+  Catalog catalog;
+  bool is_first = true;
   for (const BackupManifest& manifest : reader.files().all_manifests()) {
     Result<ManifestContent> content = reader.read(manifest);
     if (!content && is_lost(content.error())) continue;
     if (!content) return fail(content);
-    latest = content->catalog.position().index;
-    for (const auto& [id, record] : content->catalog.records())
-      note_living(databases, record.info, latest);
-    if (!start || latest <= from) start = std::move(content->catalog);
+    const Index index = content->catalog.position().index;
+    if (!std::exchange(is_first, false) && index > from) {
+      // The manifest continues after a lost file.
+      const Result<void> followed = follow_catalog(reader, catalog, index, databases);
+      if (!followed && !is_lost(followed.error())) return fail(followed);
+    }
+    catalog = std::move(content->catalog);
+    for (const auto& [id, record] : catalog.records()) note_living(databases, record.info, index);
   }
+  const Result<void> followed =
+      follow_catalog(reader, catalog, std::numeric_limits<Index>::max(), databases);
+  if (!followed) return fail(followed);
   for (auto& [id, database] : databases) {
-    if (database.last_index == latest) database.last_index.reset();
+    if (catalog.find(id) != nullptr) database.last_index.reset();
   }
-  Catalog catalog = std::move(start).value_or(Catalog());
-  std::vector<BackupLog> logs = reader.files().logs;
-  std::erase_if(logs, [](const BackupLog& log) { return !log.changes_catalog; });
-  const auto take = [&](const Entry& entry) -> Result<bool> {
-    const bool has_existed = catalog.find(entry.database) != nullptr;
-    if (entry.kind != EntryKind::catalog || !catalog.apply(entry)) return true;
-    const DatabaseRecord* const record = catalog.find(entry.database);
-    const auto known = databases.find(entry.database);
-    if (record != nullptr && known == databases.end() && !record->info.name.empty())
-      databases[entry.database] = {.name = record->info.name,
-                                   .created_ms = record->info.created_ms};
-    else if (record == nullptr && known != databases.end() && has_existed)
-      known->second.last_index = entry.index - 1;
-    if (record != nullptr && databases.contains(entry.database))
-      databases[entry.database].is_volume |= record->info.is_volume;
-    return true;
-  };
-  if (auto read = reader.read(logs, catalog.position().index, take); !read) return fail(read);
   return databases;
 }
 

@@ -21,8 +21,8 @@ struct BackedUpDatabase {
 
 using BackedUpDatabases = std::map<DatabaseId, BackedUpDatabase>;
 
-// Returns those that have had a name, without `main`. One that was created and deleted between two
-// manifests is found only if it has lived after `from`. Errors: the reader's.
+// Returns those that have had a name, without `main`. Before `from`, only the manifests are read: a
+// database may be missing, or have too low a `last_index`. Errors: the reader's.
 Result<BackedUpDatabases> list_backed_up_databases(BackupReader& reader, Index from);
 
 }  // namespace quorate

@@ -21,6 +21,13 @@ std::vector<std::string> paths_of_parts(const BackupCatalog& files,
   return paths;
 }
 
+bool has_all_parts(const BackupCatalog& files, const BackupSnapshot& snapshot,
+                   const std::vector<std::string>& paths) {
+  return std::ranges::all_of(paths_of_parts(files, snapshot), [&paths](const std::string& path) {
+    return std::ranges::binary_search(paths, path);
+  });
+}
+
 // A manifest has only snapshots of the one before it, and newer ones. So a part that is not newer
 // than the oldest manifest, and is not in it, is in none.
 Result<std::vector<std::string>> find_expired_parts(BackupStore& store, const BackupCatalog& files,

@@ -9,6 +9,9 @@
 namespace quorate {
 
 std::vector<std::string> paths_of_parts(const BackupCatalog& files, const BackupSnapshot& snapshot);
+// `paths` is the store's sorted listing of the subdirectory `databases`.
+bool has_all_parts(const BackupCatalog& files, const BackupSnapshot& snapshot,
+                   const std::vector<std::string>& paths);
 
 // Returns those of the paths in kDatabasesDirectory that no manifest needs.
 Result<std::vector<std::string>> find_expired_parts(BackupStore& store, const BackupCatalog& files,

@@ -280,11 +280,27 @@ Result<void> BackupKeeper::look_for_damage() {
   if (snapshots_->is_awaited(*catalog_)) return {};
   const bool is_usable = !snapshots_->needs().lost.contains(catalog_->snapshots.back().database);
   const Result<void> sound = watch_.look(*store_, *catalog_, log_.closed_end(), is_usable);
-  if (sound || !is_lost(sound.error())) return sound;
+  if (sound) return look_for_lost_snapshots();
+  if (!is_lost(sound.error())) return sound;
   if (auto there = check_files(); !there) return there;
   spdlog::error("backup: {} A new snapshot follows.", sound.error().message);
   ++health_.failures;
   lose_log();
+  return {};
+}
+
+Result<void> BackupKeeper::look_for_lost_snapshots() {
+  const auto lost = watch_.look_at_listed(*store_, *catalog_, snapshots_->listed());
+  if (!lost) return fail(lost);
+  if (lost->empty()) return {};
+  if (auto there = check_files(); !there) return there;
+  for (const DatabaseId id : *lost) {
+    spdlog::error(
+        "backup: The snapshot of the database {} is missing or damaged. A new one follows.",
+        name_for_backup(*cluster_.databases(), id));
+    snapshots_->lose(id);
+  }
+  ++health_.failures;
   return {};
 }
 

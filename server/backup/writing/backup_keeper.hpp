@@ -55,6 +55,7 @@ class BackupKeeper {
   void go_on_from(Index end, const Digest& digest);
   Result<void> check_files();
   Result<void> look_for_damage();
+  Result<void> look_for_lost_snapshots();
   void lose_log();
   Result<void> keep_log(const LogCutter::Target& node);
   Result<void> keep_log_meanwhile();

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "server/backup/writing/backup_expiry.hpp"
+
 namespace quorate {
 namespace {
 
@@ -50,6 +52,36 @@ Result<void> BackupWatch::look(BackupStore& store, const BackupCatalog& known, I
       (!has_main || reaches_end(found->snapshots.back())) && has_manifest())
     return {};
   return fail(ErrorCode::not_found, "Files of the backup are missing.");
+}
+
+Result<std::vector<DatabaseId>> BackupWatch::look_at_listed(BackupStore& store,
+                                                            const BackupCatalog& known,
+                                                            const SnapshotsByDatabase& snapshots) {
+  std::vector<DatabaseId> lost;
+  if (looks_ % kLooksPerListing == 0 && !snapshots.empty()) {
+    const auto paths = store.list(known.path_of(std::string(kDatabasesDirectory)));
+    if (!paths) return fail(paths);
+    for (const auto& [id, snapshot] : snapshots) {
+      if (!has_all_parts(known, snapshot, *paths)) lost.push_back(id);
+    }
+    std::erase_if(read_of_listed_,
+                  [&](const auto& each) { return !snapshots.contains(each.first); });
+    return lost;
+  }
+  std::size_t bytes = 0;
+  for (const auto& [id, snapshot] : snapshots) {
+    ReadParts& read = read_of_listed_[id];
+    if (read.time_ms != snapshot.time_ms) read = {.time_ms = snapshot.time_ms};
+    for (; bytes < kLookBytes && read.count < snapshot.parts; ++read.count) {
+      const auto file = read_file(store, known, name_of_part(snapshot, read.count + 1));
+      if (!file && !is_lost(file.error())) return fail(file);
+      bytes += std::max(file ? file->size() : 0, kFileBytes);
+      if (file) continue;
+      lost.push_back(id);
+      break;
+    }
+  }
+  return lost;
 }
 
 void BackupWatch::note_written(const BackupSnapshot& snapshot) {

@@ -4,9 +4,10 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <utility>
 
-#include "server/backup/format/backup_catalog.hpp"
+#include "server/backup/format/manifest_content.hpp"
 
 namespace quorate {
 
@@ -20,13 +21,28 @@ class BackupWatch {
   // and not_found, if a new snapshot is needed; io_error. Without `has_main`, that snapshot is
   // known to be lost.
   Result<void> look(BackupStore& store, const BackupCatalog& known, Index end, bool has_main);
+  // Does the same for the snapshots that the manifests list, and returns the databases that need a
+  // new one. Follows each look(). Errors: io_error.
+  Result<std::vector<DatabaseId>> look_at_listed(BackupStore& store, const BackupCatalog& known,
+                                                 const SnapshotsByDatabase& snapshots);
+  // This process has written the snapshot, so it need not be read.
   void note_written(const BackupSnapshot& snapshot);
+  void note_listed(const BackupSnapshot& snapshot) {
+    read_of_listed_[snapshot.database] = {.time_ms = snapshot.time_ms, .count = snapshot.parts};
+  }
 
  private:
+  struct ReadParts {
+    // Of the snapshot.
+    std::int64_t time_ms = 0;
+    std::uint64_t count = 0;
+  };
+
   const OnListed on_listed_;
   std::string snapshot_;
   // Of that snapshot and the log after it.
   std::vector<std::string> unread_;
+  std::map<DatabaseId, ReadParts> read_of_listed_;
   std::uint64_t looks_ = 0;
 };
 

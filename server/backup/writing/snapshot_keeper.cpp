@@ -152,14 +152,11 @@ Result<void> SnapshotKeeper::begin(const Round& round) {
 Result<void> SnapshotKeeper::plan_renewal(const BackupCatalog& files, Job& job) {
   auto paths = parts_.store.list(files.path_of(std::string(kDatabasesDirectory)));
   if (!paths) return fail(paths);
-  const auto is_there = [&paths](const std::string& path) {
-    return std::ranges::binary_search(*paths, path);
-  };
   std::erase_if(snapshots_,
                 [&](const auto& each) { return job.catalog.find(each.first) == nullptr; });
   for (const auto& [id, record] : job.catalog.records()) {
     if (record.last == record.created) continue;
-    if (!std::ranges::all_of(paths_of_parts(files, snapshots_[id]), is_there)) lose(id);
+    if (!has_all_parts(files, snapshots_[id], *paths)) lose(id);
     if (snapshots_[id].index < record.last.index) want(id);
   }
   auto expired = find_expired_parts(parts_.store, files, std::move(*paths));
@@ -203,6 +200,7 @@ Result<void> SnapshotKeeper::take_listed(const Round& round, BackupWriter::Order
     snapshots_.erase(id);
   } else if (needs_.meet(*snapshot)) {
     snapshots_[id] = *snapshot;
+    parts_.watch.note_listed(*snapshot);
     is_manifest_due_ = true;
   }
   return {};

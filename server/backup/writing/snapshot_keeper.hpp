@@ -49,6 +49,8 @@ class SnapshotKeeper {
   bool take_progress() { return std::exchange(has_progress_, false); }
 
   const SnapshotNeeds& needs() const { return needs_; }
+  // The snapshots that the next manifest would list.
+  const SnapshotsByDatabase& listed() const { return snapshots_; }
   // Whether no database can be restored to the end of the log before the next manifest.
   bool is_awaited(const BackupCatalog& files) const;
 
