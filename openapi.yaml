@@ -4282,7 +4282,7 @@ paths:
       operationId: deleteUser
       x-permission: admin
       summary: Remove a user
-      description: Removes the user and all tokens that act for them.
+      description: Removes the user, all tokens that act for them, and the unused join tokens that they have created.
       parameters:
         - $ref: '#/components/parameters/UserName'
         - $ref: '#/components/parameters/RequestId'

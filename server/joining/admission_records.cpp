@@ -24,13 +24,14 @@ std::string note_of(const std::vector<std::string>& lines) {
 
 Invitation invitation_in(const Token& token) {
   std::vector<std::string> lines = lines_in(token.note);
-  lines.resize(3);
+  lines.resize(4);
   return {.id = token.id,
           .secret_digest = token.hash,
           .expires_ms = token.expires_ms,
           .replaces = lines[0],
           .used_by = lines[1],
-          .attempt_digest = lines[2]};
+          .attempt_digest = lines[2],
+          .created_by = lines[3]};
 }
 
 }  // namespace
@@ -64,7 +65,8 @@ void put(AccountsChange& change, const Invitation& invitation) {
       Token{.id = invitation.id,
             .user = kUserOfInvitations,
             .hash = invitation.secret_digest,
-            .note = note_of({invitation.replaces, invitation.used_by, invitation.attempt_digest}),
+            .note = note_of({invitation.replaces, invitation.used_by, invitation.attempt_digest,
+                             invitation.created_by}),
             .expires_ms = invitation.expires_ms};
 }
 

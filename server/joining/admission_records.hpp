@@ -26,6 +26,8 @@ struct Invitation {
   // Both are empty until it is used. The digest lets that machine alone retry its request.
   NodeId used_by = {};
   std::string attempt_digest = {};
+  // The admin's name. Release 0.4 has not recorded it.
+  std::string created_by = {};
 };
 
 struct NodeKey {

@@ -121,6 +121,18 @@ Result<Admission> redeem(const Roster& roster, const JoinRequest& request) {
   return admission;
 }
 
+void withdraw_invitations(const Accounts& before, AccountsChange& change) {
+  for (const auto& [name, after] : change.users) {
+    const User* const user = before.users().find(name);
+    if (user == nullptr || user->role != UserRole::admin) continue;
+    if (after && after->role == UserRole::admin) continue;
+    for (const Invitation& invitation : all_invitations(before)) {
+      if (invitation.created_by == name && invitation.used_by.empty())
+        change.tokens[invitation.id].reset();
+    }
+  }
+}
+
 NodeKey with_key(const Accounts& accounts, const NodeId& node, const std::string& key) {
   NodeKey record = find_node_key(accounts, node).value_or(NodeKey{.node = node});
   std::vector<std::string>& former = record.former_keys;

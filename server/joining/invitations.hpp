@@ -47,6 +47,9 @@ struct Admission {
 // or does not fit the token).
 Result<Admission> redeem(const Roster& roster, const JoinRequest& request);
 
+// Makes the change also revoke the unused join tokens of each admin whom it removes or demotes.
+void withdraw_invitations(const Accounts& before, AccountsChange& change);
+
 // Returns the record with which only this key is accepted for the node.
 NodeKey with_key(const Accounts& accounts, const NodeId& node, const std::string& key);
 

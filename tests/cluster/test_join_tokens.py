@@ -74,6 +74,19 @@ def test_an_expired_or_revoked_token_is_refused(site):
     check_refused(site, line, "altered or revoked")
 
 
+@pytest.mark.parametrize("change", ["remove eve", "set eve --role write"])
+def test_a_token_ends_with_the_role_of_its_admin(site, change):
+    site.must("quorate user set eve --role admin")
+    own, login = site.must("quorate cluster token"), site.must("quorate token create eve").strip()
+    early, late = (site["first"].run("quorate cluster token", QUORATE_TOKEN=login).stdout.strip() for _ in range(2))
+    site.must("quorate user set eve --role admin")
+    assert redeem(site, early).status_code == 201
+    site.must(f"quorate user {change}")
+    check_refused(site, late, "altered or revoked")
+    assert redeem(site, own).status_code == 201
+    site.request("DELETE", "/v1/users/eve")
+
+
 def test_a_token_is_listed_until_it_is_used(site):
     line = site.must("quorate cluster token")
     _, token_id, _, secret = token_of(line).split("_", 3)

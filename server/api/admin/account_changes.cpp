@@ -3,6 +3,7 @@
 #include "server/api/handler_tools.hpp"
 #include "server/http/async_waiting.hpp"
 #include "server/http/await_result.hpp"
+#include "server/joining/invitations.hpp"
 
 namespace quorate {
 namespace {
@@ -61,6 +62,7 @@ boost::asio::awaitable<Result<std::uint64_t>> change_accounts(ServerProcess& pro
     Accounts next = **known;
     Result<AccountsChange> changed = change(next);
     if (!changed) co_return fail(changed);
+    withdraw_invitations(next, *changed);
     changed->version = next.version() + 1;
     next.apply(*changed);
     const Result<void> remains = process.authenticator.has_admin_token()

@@ -178,6 +178,7 @@ HandlerResult post_join_token(const ClusterServices& services, const HttpRequest
                         .fingerprint = services.authority->certificate().fingerprint,
                         .secret = random_secret()};
   invitation->id = token.id;
+  invitation->created_by = request.context.user;
   invitation->secret_digest = secret_digest(token.secret);
   const auto change = [&](const Accounts& accounts) {
     return invite({.accounts = &accounts, .members = status->nodes, .now_ms = unix_ms()},
