@@ -56,15 +56,24 @@ class Contest {
 
  private:
   // One after the other: side by side, they would take each other's memory, and three times the
-  // disk.
+  // disk. Builds alternate if they fit, since a machine's speed changes more than they differ.
   void run_large() {
     const DataSizes sizes{.large_rows =
                               options_.quick ? 1'000 : options_.large_gb * kLargeRowsPerGb};
-    for (const TargetKind& kind : databases({})) {
+    const std::vector<TargetKind> kinds = databases({});
+    // Three copies and their logs. rqlite keeps a snapshot beside each.
+    const auto bytes_of = [&sizes](const TargetKind& kind) -> std::uint64_t {
+      return sizes.large_rows * (kind.name == kRqlite ? 8'000 : 5'000);
+    };
+    const auto fits = [this](std::uint64_t bytes) {
+      return std::filesystem::space(options_.directory).available >= bytes;
+    };
+    if (!options_.others.empty() && fits(kinds.size() * bytes_of(kinds.front())))
+      return take_turns(kinds, sizes, large_disciplines(sizes, options_.connections));
+    for (const TargetKind& kind : kinds) {
       if (kind.name == kEarlyRelease) continue;
-      // Three copies and their logs. rqlite keeps a snapshot beside each.
-      const std::uint64_t bytes = sizes.large_rows * (kind.name == kRqlite ? 8'000 : 5'000);
-      if (std::filesystem::space(options_.directory).available >= bytes) {
+      const std::uint64_t bytes = bytes_of(kind);
+      if (fits(bytes)) {
         take_turns({&kind, 1}, sizes, large_disciplines(sizes, options_.connections));
       } else {
         fmt::print("{} is not measured with the large database: it needs {} GB of disk\n\n",
