@@ -1,5 +1,6 @@
 """Files that stay on their host."""
 
+import pytest
 from volumes import SHORT_LEASE_MS
 
 LOCAL = ("--local", "*.log", "--local", "/tmp")
@@ -48,3 +49,15 @@ def test_only_the_shm_of_a_database_in_wal_mode_is_local(host, take_over, connec
     first.shell("cp app.db copy; mkdir copy-shm; echo x | tee alone-shm text text-shm copy-shm/a")
     before = files_of(first)
     assert before - files_of(take_over(first)) == {"app.db-shm"}
+
+
+@pytest.mark.parametrize("end", ["rm app.db app.db-wal", "echo other > app.db"])
+def test_a_shm_that_has_outlived_its_database_is_replicated_once_it_is_written(host, take_over, connect, end):
+    first = host(lease_ms=SHORT_LEASE_MS)
+    writer = connect(first / "app.db")
+    writer.run("PRAGMA journal_mode = WAL", "CREATE TABLE t (a)")
+    writer.process.kill()
+    writer.process.wait()
+    first.shell(f"{end}; echo precious >> app.db-shm")
+    written = first.shell("cksum app.db-shm")
+    assert take_over(first).shell("cksum app.db-shm") == written

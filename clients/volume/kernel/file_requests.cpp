@@ -51,6 +51,8 @@ void add_file_requests(fuse_lowlevel_ops& operations) {
   operations.fsync = serve_fsync;
   operations.fsyncdir = serve_fsync;
   operations.open = [](fuse_req_t request, fuse_ino_t inode, fuse_file_info* info) {
+    const bool writes = (info->flags & O_ACCMODE) != O_RDONLY;
+    if (writes && !accept_outcome(request, tree_of(request).prepare_writing(inode))) return;
     attach_handle(request, inode, *info, false);
     fuse_reply_open(request, info);
   };

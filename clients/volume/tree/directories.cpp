@@ -111,6 +111,20 @@ OrObstacle<void> Directories::link(TreeInode& inode, const FileName& name, Reloc
   return {};
 }
 
+OrObstacle<void> Directories::review_locality(TreeInode& inode, Relocation& relocation) {
+  const TreeName* const found = tree_.names().newest_of(inode.id);
+  if (found == nullptr || found->locality != Locality::by_kind) return {};
+  const FileName name{found->directory, found->name};
+  const OrObstacle<Locality> locality =
+      local_.locality_of_new(name.directory, name.name, inode.mode);
+  if (!locality) return blocked_by(locality);
+  if (*locality == Locality::by_kind) return {};
+  if (const auto prepared = relocation.prepare_link(inode, name); !prepared) return prepared;
+  if (!tree_.unsent().has_room()) return blocked_by(Obstacle::Kind::no_room);
+  tree_.set_name({name.directory, name.name, inode.id, *locality});
+  return {};
+}
+
 OrObstacle<void> Directories::check_removal(const TreeInode& inode, bool is_directory) const {
   if (S_ISDIR(inode.mode) != is_directory) return refuse_with(is_directory ? ENOTDIR : EISDIR);
   if (is_directory && tree_.names().newest_in(inode.id) != nullptr) return refuse_with(ENOTEMPTY);

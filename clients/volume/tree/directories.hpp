@@ -17,6 +17,8 @@ class Directories {
   OrObstacle<void> remove(const FileName& name, bool is_directory);
   OrObstacle<void> rename(const FileName& from, const FileName& to, unsigned flags,
                           Relocation& relocation);
+  // Replicates a -shm whose database is gone, or has left WAL mode.
+  OrObstacle<void> review_locality(TreeInode& inode, Relocation& relocation);
 
  private:
   // Returns null for a valid name that is free.

@@ -13,7 +13,7 @@ class LocalNames {
   explicit LocalNames(OwnedTree& tree) : tree_(tree), patterns_(tree.options().local_patterns) {}
 
   Locality locality_of(InodeId directory, std::string_view name, std::uint32_t mode) const;
-  // The same for an inode that is being created, which may be SQLite's -shm.
+  // The same for an inode that is being created or opened for writing, which may be SQLite's -shm.
   OrObstacle<Locality> locality_of_new(InodeId directory, std::string_view name,
                                        std::uint32_t mode) const;
 

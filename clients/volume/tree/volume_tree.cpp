@@ -144,6 +144,14 @@ OrErrno<struct statvfs> VolumeTree::space() {
   return shown;
 }
 
+OrErrno<void> VolumeTree::prepare_writing(InodeId inode) {
+  Relocation relocation(parts_->tree, parts_->local);
+  const auto result = parts_->on_inode(inode, [&](TreeInode& found) {
+    return parts_->directories.review_locality(found, relocation);
+  });
+  return parts_->finish(relocation, result);
+}
+
 OrErrno<std::string> VolumeTree::read(InodeId inode, std::uint64_t offset, std::size_t size) {
   return parts_->on_inode(
       inode, [&](TreeInode& found) { return parts_->contents(found).read(offset, size); });

@@ -43,6 +43,8 @@ class VolumeTree {
   OrErrno<std::string> read_link(InodeId inode);
   OrErrno<struct statvfs> space();
 
+  // Must precede each open() for writing: a -shm that has outlived its database is the user's.
+  OrErrno<void> prepare_writing(InodeId inode);
   // Reads fewer bytes only at the end of the file.
   OrErrno<std::string> read(InodeId inode, std::uint64_t offset, std::size_t size);
   // Returns how much it wrote. If that is all, `wal_commit_end` is set in the same commit.
