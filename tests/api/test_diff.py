@@ -123,7 +123,8 @@ def test_a_conflict_changes_nothing_and_is_named(server, tmp_path):
 
 @pytest.mark.parametrize("key", ["INTEGER PRIMARY KEY", ""])
 def test_values_never_go_into_another_column_that_has_taken_their_name(server, tmp_path, key):
-    database = Database(server, f"CREATE TABLE n (id {key}, twice AS (2 * id), price)", "INSERT INTO n VALUES (1, 19.99)")
+    database = Database(server, f"CREATE TABLE n (id {key}, twice AS (2 * id), price)",
+                        "INSERT INTO n VALUES (1, 19.99)")
     database.write("DELETE FROM n")
     script = database.reversal("--deleted").stdout
     database.write("ALTER TABLE n ADD note")
