@@ -43,10 +43,10 @@ struct SeedQueue {
   std::exit(2);
 }
 
-// It ends with exit(), in which the sanitizers look for leaks.
 [[noreturn]] void work_on_seeds(SeedQueue& queue, unsigned worker, std::optional<Rule> broken,
                                 int reports) {
   ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+  bool has_failed = false;
   for (std::uint64_t seed = queue.next++; seed < queue.end; seed = queue.next++) {
     queue.last_of_worker.at(worker) = seed;
     const SeedOutcome outcome = run_seed(seed, broken);
@@ -54,7 +54,10 @@ struct SeedQueue {
         .seed = seed, .summary = outcome.summary, .has_failed = outcome.violation.has_value()};
     outcome.violation.value_or("").copy(report.violation.data(), kMaxViolationBytes);
     if (::write(reports, &report, sizeof(report)) != sizeof(report)) std::exit(EXIT_FAILURE);
+    has_failed |= report.has_failed;
   }
+  // The sanitizers look for leaks in exit(). A violation leaves its requests in flight, which leak.
+  if (has_failed) ::_exit(EXIT_SUCCESS);
   std::exit(EXIT_SUCCESS);
 }
 
