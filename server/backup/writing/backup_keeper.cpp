@@ -296,7 +296,7 @@ Result<void> BackupKeeper::look_for_lost_snapshots() {
   if (auto there = check_files(); !there) return there;
   for (const DatabaseId id : *lost) {
     spdlog::error(
-        "backup: The snapshot of the database {} is missing or damaged. A new one follows.",
+        "backup: The snapshot of the database {} is missing or damaged. A new snapshot follows.",
         name_for_backup(*cluster_.databases(), id));
     snapshots_->lose(id);
   }
