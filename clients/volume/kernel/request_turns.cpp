@@ -12,6 +12,7 @@ ssize_t RequestTurns::read(int device, void* bytes, std::size_t size) {
   begin_reading(serving.release() != nullptr);
   serving.reset(this);
   const std::unique_ptr<RequestTurns, Ending<&RequestTurns::end_reading>> reading(this);
+  poller_.poll(device);
   return ::read(device, bytes, size);
 }
 

@@ -10,6 +10,7 @@
 #include <memory>
 #include <mutex>
 
+#include "clients/volume/kernel/request_poller.hpp"
 #include "core/util/waiting.hpp"
 
 namespace quorate::volume {
@@ -35,6 +36,9 @@ class RequestTurns {
   void wait_for_turn(Lock& lock);
   void end_reading();
   void end_serving();
+
+  // Used by the thread whose turn it is.
+  RequestPoller poller_;
 
   // Held by the one waiting thread that watches the time.
   std::mutex watcher_;
