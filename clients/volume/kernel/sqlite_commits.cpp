@@ -9,12 +9,10 @@
 #include "clients/volume/kernel/commit_frames.hpp"
 #include "clients/volume/kernel/rollback_journal.hpp"
 #include "core/volumes/volume_rules.hpp"
+#include "engines/sqlite/pages/page_layout.hpp"
 
 namespace quorate::volume {
 namespace {
-
-// https://sqlite.org/fileformat.html
-constexpr std::string_view kDatabaseMagic{"SQLite format 3\0", 16};
 
 // SQLite takes such a database for corrupt, so no commit ends like that. A copy in progress does.
 bool lacks_last_page(std::string_view header, std::uint64_t file_bytes) {

@@ -8,6 +8,8 @@
 #include <optional>
 #include <string_view>
 
+#include "engines/sqlite/pages/page_layout.hpp"
+
 namespace quorate::volume {
 
 // How much of a file is_in_wal_mode() needs.
@@ -21,9 +23,8 @@ inline std::optional<std::string_view> database_of_wal_index(std::string_view na
 }
 
 inline bool is_in_wal_mode(std::string_view header) {
-  constexpr std::string_view kMagic("SQLite format 3\0", 16);
   constexpr std::size_t kReadVersionField = 19;
-  return header.size() >= kWalModeHeaderBytes && header.starts_with(kMagic) &&
+  return header.size() >= kWalModeHeaderBytes && header.starts_with(kDatabaseMagic) &&
          header[kReadVersionField] == 2;
 }
 

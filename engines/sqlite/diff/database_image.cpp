@@ -4,7 +4,7 @@
 namespace quorate::diff {
 
 bool has_sqlite_magic(std::string_view first_bytes) {
-  return first_bytes.size() >= kHeaderBytes && first_bytes.starts_with("SQLite format 3");
+  return first_bytes.size() >= kHeaderBytes && first_bytes.starts_with(kDatabaseMagic);
 }
 
 DatabaseImage::DatabaseImage(PageSource& source, const Pulse& pulse)

@@ -80,12 +80,11 @@ std::uint32_t little_endian_at(std::string_view bytes, std::size_t offset) {
 // SQLite itself would accept a file of a few bytes as an empty database, and one with a newer
 // format as read-only.
 Result<void> check_header(std::string_view header, std::uint64_t size) {
-  constexpr std::string_view kSqliteMagic("SQLite format 3\0", 16);
   constexpr std::size_t kWriteVersion = 18;
   constexpr std::size_t kReadVersion = 19;
   constexpr char kWithLog = 2;
   if (size == 0) return fail(ErrorCode::corrupt, "It is empty.");
-  if (!header.starts_with(kSqliteMagic.substr(0, size)))
+  if (!header.starts_with(kDatabaseMagic.substr(0, size)))
     return fail(ErrorCode::corrupt, "It is not a SQLite database.");
   if (size < kHeaderBytes)
     return fail(ErrorCode::corrupt, "It is not a SQLite database: it is cut off in its header.");

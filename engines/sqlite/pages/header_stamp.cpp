@@ -61,7 +61,7 @@ std::string empty_first_page() {
   constexpr std::uint32_t kPayloadFractions = 0x40'20'20;
   constexpr std::uint32_t kSchemaFormat = 4;
   constexpr std::uint32_t kUtf8 = 1;
-  std::string page("SQLite format 3");
+  std::string page(kDatabaseMagic);
   page.resize(kHeaderBytes);
   page += empty_leaf({.page_bytes = kNewPageBytes, .usable_bytes = kNewPageBytes});
   page.resize(kNewPageBytes);

@@ -29,6 +29,9 @@ struct PageLayout {
   std::uint64_t file_bytes() const { return std::uint64_t{pages} * page_bytes; }
 };
 
+// Page 1 begins with this.
+inline constexpr std::string_view kDatabaseMagic("SQLite format 3\0", 16);
+
 // Offsets of fields in page 1.
 inline constexpr std::size_t kJournalModeField = 18;
 inline constexpr std::size_t kPageCountField = 28;
