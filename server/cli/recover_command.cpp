@@ -51,8 +51,7 @@ void tell_what_is_next(const Recovered& recovered, std::ostream& out) {
          "     it as usual. It joins as a new node and gets everything from this one.\n"
          "  3. Look at GET /v1/cluster: all nodes should be running.\n"
          "  4. If the nodes have certificates, run `quorate node remove ID` for each machine that "
-         "must not "
-         "return.\n";
+         "must not return.\n";
 }
 
 void tell_losses(const RecoveryLosses& losses, std::ostream& out) {

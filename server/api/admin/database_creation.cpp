@@ -131,9 +131,8 @@ class DatabaseCreation {
     if (backup.to.empty()) {
       co_return fail(
           ErrorCode::malformed_request,
-          "\"at\" requires a continuous backup, and this server has no --backup-to, or its "
-          "backups are paused. "
-          "Without \"at\", the database is forked as it is now.");
+          "\"at\" requires a continuous backup, and this server has no --backup-to, or "
+          "its backups are paused. Without \"at\", the database is forked as it is now.");
     }
     PendingBase::Writer write = [this, backup](const std::filesystem::path& target) {
       return copy_past_database(services_.process.cluster, backup,
