@@ -27,13 +27,16 @@ CLIENTS = "sdk/"
 # With --changed, these stand for the tests of a release's clients.
 SOME_CLIENT_TESTS = [f"{CLIENTS}test_clients.py::test_{name}" for name in
                      ("values_are_exact", "a_write_whose_response_is_lost_is_not_done_again")]
+# Of the generated clients, only this one rejects added fields.
+SOME_CLIENT_TESTS.append(f"{CLIENTS}test_sdk.py::test_the_example_works_and_survives_the_loss_of_the_leader[go]")
 EXCEPTIONS = Path("tests/released_exceptions.toml")
 PLUGINS = (Path("tests/live_directories.py"), Path("tests/released_clusters.py"))
 TIMEOUT_S = 3600
 TEST_TIMEOUT_S = 600
 # A test of 661975b stops the commits of the PostgreSQL server that all share.
 WORKERS = {"2aa78ee": 2, "661975b": 1, "de06dacc": 2, "fde1d31b": 2}
-# With this line, a release's tests reject every field that its openapi.yaml does not name. Its clients do not.
+# With this line, a release's tests reject every field that its openapi.yaml does not name. test_added_fields.py
+# covers the clients that do.
 CLOSES_SCHEMAS = 'schema.setdefault("additionalProperties", False)'
 
 

@@ -15,6 +15,7 @@
 #include "core/runtime/contention.hpp"
 #include "server/api/router.hpp"
 #include "server/api/web_socket_upgrade.hpp"
+#include "server/app/added_fields.hpp"
 #include "server/app/commit_login.hpp"
 #include "server/app/database_address.hpp"
 #include "server/app/page_origin.hpp"
@@ -465,6 +466,7 @@ void Api::begin(HttpRequest& request) const {
 void Api::complete(HttpResponse& response, const HttpRequest& request) const {
   if (response.problem && request.route != nullptr && request.route->body == RouteBody::libsql)
     explain_to_libsql(response);
+  hide_added_fields(response, request, *services_.limits.core.compatibility);
   if (services_.process.draining) response.close = true;
   if (!response.index) response.index = services_.main.access.database.applied_index();
   // If the memory budget is exhausted, the response is sent anyway, because it may report a

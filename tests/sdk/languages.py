@@ -23,7 +23,8 @@ NEWTONSOFT = "/usr/lib/cli/Newtonsoft.Json-5.0/Newtonsoft.Json.dll"
 OPTIONS = {
     "typescript": "-g typescript-fetch --additional-properties=npmName=quorate-client,supportsES6=true",
     "python": "-g python --additional-properties=packageName=quorate_client",
-    "go": "-g go --additional-properties=packageName=quorate",
+    "go": "-g go --http-user-agent=quorate-go "
+          "--additional-properties=packageName=quorate,disallowAdditionalPropertiesIfNotPresent=false",
     "java": "-g java --additional-properties=library=native,containerDefaultToNull=true,invokerPackage=quorate.client,"
             "apiPackage=quorate.client.api,modelPackage=quorate.client.model",
     "rust": "-g rust --additional-properties=packageName=quorate_client --type-mappings=file=reqwest::Body",

@@ -1,7 +1,9 @@
 """Clients generated from openapi.yaml are worth using: in each language, the example of docs/guides/sdk compiles, and does its
 work on a cluster whose leader dies in the middle."""
 
+import functools
 import subprocess
+from pathlib import Path
 
 import languages
 import pytest
@@ -17,6 +19,18 @@ ROWS = {
     "go": [f"1 Ada {EXACT + 30} 0.75 map[base64:AAEC]", "2 Grace 50 <nil> <nil>"],
     "java": [f"[1, Ada, {EXACT + 30}, 0.75, {{base64=AAEC}}]", "[2, Grace, 50, null, null]"],
 }
+DECODES_ADDED_FIELD = """package main
+
+import ("encoding/json"; "fmt"; "quorate")
+
+func main() {
+    var state quorate.TransactionState
+    err := json.Unmarshal([]byte(`{"key": "k", "state": "in_doubt", "added": 1}`), &state)
+    fmt.Println(err, state.Key)
+}
+"""
+
+build = functools.cache(languages.build)
 
 
 class Example:
@@ -54,7 +68,7 @@ def test_the_page_shows_the_tested_commands():
 
 @pytest.mark.parametrize("language", sorted(ROWS))
 def test_the_example_works_and_survives_the_loss_of_the_leader(language, cluster):
-    command = languages.build(language)
+    command = build(language)
     with Example(command, cluster) as example:
         before = example.lines_until("Kill the leader")
         area = sum(side * side for side in range(1, SQUARES + 1))
@@ -68,3 +82,10 @@ def test_the_example_works_and_survives_the_loss_of_the_leader(language, cluster
     cluster.start_node(leader)
     cluster.wait_ready(leader)
     cluster.check_equal()
+
+
+def test_the_go_client_accepts_added_fields():
+    folder = Path(build("go")[0]).parent
+    (folder / "added").mkdir()
+    (folder / "added/main.go").write_text(DECODES_ADDED_FIELD)
+    assert languages.run("go", "run", "./added", cwd=folder) == "<nil> k\n"
