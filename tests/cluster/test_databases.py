@@ -6,7 +6,7 @@ import stat
 
 import pytest
 from chaos.power_cut import PowerSupply, compile_library
-from processes import BINARY, PATIENCE_S, wait_until
+from processes import BINARY, PATIENCE_S, PATIENT, wait_until
 from tenants import FORGETFUL, QUICK_STOP, SIGNS_OF_DAMAGE, Tenants, attempt, catalog_of, directory_of, remove_log
 
 POWER_CUTS = int(os.environ.get("QUORATE_TEST_POWER_CUTS", "2"))
@@ -302,3 +302,13 @@ def test_power_cuts_lose_nothing_and_damage_nothing(make_cluster, tmp_path, requ
     for node in cluster:
         lines = node.log_path.read_text().splitlines()
         assert [line for line in lines if any(sign in line for sign in SIGNS_OF_DAMAGE)] == []
+
+
+def test_a_fork_through_a_follower_has_its_size(make_cluster):
+    cluster = make_cluster(3, PATIENT)
+    leader = cluster.leader()
+    leader.must_write("CREATE TABLE t AS SELECT randomblob(140000) AS b")
+    follower = next(node for node in cluster if node is not leader)
+    for number in range(12):
+        response = follower.request("PUT", f"/v1/databases/fork{number}", {"from": "main"})
+        assert response.status_code == 201 and response.json()["bytes"] > 140_000, response.text

@@ -204,8 +204,9 @@ awaitable<void> wait_for_content(const DatabaseAccess& access, std::uint64_t ind
   while (!is_over && std::chrono::steady_clock::now() < deadline) {
     co_await async_sleep(kInstallPause);
     const Deadline soon = std::min(deadline, deadline_after(access.limits.default_timeout));
-    const Result<std::uint64_t> seen =
+    Result<std::uint64_t> seen =
         co_await read_index(access.database, ReadConsistency::linearizable, index, soon);
+    if (seen) seen = co_await read_index(access.database, ReadConsistency::leader, index, soon);
     is_over = seen || seen.error().reason == ErrorReason::unknown_database;
   }
 }

@@ -80,7 +80,8 @@ boost::asio::awaitable<Result<std::uint64_t>> drop_chunks(const DatabaseAccess& 
 // Waits until a node of this process has all writes that were acknowledged before.
 boost::asio::awaitable<Result<void>> catch_up_locally(const DatabaseAccess& access);
 
-// Waits until the base that was restored at this index is being served, but not for long.
+// Waits until the base that was restored at this index is being served, here and by the
+// leader, but not for long.
 boost::asio::awaitable<void> wait_for_content(const DatabaseAccess& access, std::uint64_t index);
 
 }  // namespace quorate
