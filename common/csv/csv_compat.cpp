@@ -16,11 +16,12 @@ Result<std::optional<Compatibility>> compat_release() {
 
 CsvOptions default_csv_options(Compatibility release) {
   if (release > Compatibility::v0_4) return {};
-  if (release == Compatibility::v0_4) return {.presumes_data = true};
+  if (release == Compatibility::v0_4) return {.presumes_data = true, .presumes_one_column = true};
   if (release == Compatibility::v0_3) {
     return {.skips_repeated_headers = true,
             .skips_empty_rows = true,
             .presumes_padding = true,
+            .presumes_one_column = true,
             .skips_titles = true,
             .accepts_conversions = true};
   }

@@ -105,3 +105,14 @@ def test_rows_are_not_skipped_as_declared_titles(server: Server, tmp_path: Path)
         assert (rows and len(rows)) == count, (data, said)
     server.must_write("CREATE TABLE t (id INTEGER, name TEXT, city TEXT)")
     assert "header_line=2" in load_csv("api", server, tmp_path, "3,Ada,\n" + CLEAN, titles="skip")[1]
+
+
+@pytest.mark.parametrize("release", ["0.3", "0.4"])
+def test_what_may_have_one_column_keeps_it(make_server, tmp_path, release):
+    server = make_server(environment={"QUORATE_COMPAT": release})
+    for data in ("my tags\nred;old\nblue;new\n", "my tags\nred;old;long\nblue;new;short\n"):
+        is_done, said = load_csv("api", server, tmp_path, data)
+        assert is_done and "header_line=2" in said
+        assert take_rows(server) == [[line] for line in data.splitlines()[1:]]
+    assert load_csv("api", server, tmp_path, "Harbour fees\nboat;fee\nketch;120\n")[0]
+    assert take_rows(server) == [["ketch", 120]]
