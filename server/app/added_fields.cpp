@@ -83,9 +83,9 @@ std::string name_of(const HttpResponse& response, const HttpRequest& request) {
 
 void hide_added_fields(HttpResponse& response, const HttpRequest& request, Compatibility release) {
   if (release == kNewestCompatibility || !is_strict_client(request)) return;
-  static const JsonTree kTable = JsonTree::parse(kAddedFieldsText);
+  static const JsonTree table = JsonTree::parse(kAddedFieldsText);
   const JsonTree* const added =
-      find_member(find_member(&kTable, to_string(release)), name_of(response, request));
+      find_member(find_member(&table, to_string(release)), name_of(response, request));
   if (added == nullptr) return;
   std::string body;
   body.reserve(response.body.size());

@@ -25,8 +25,8 @@ def names(value, added=None, path=""):
         return {name for item in value for name in names(item, added, path)}
     if not isinstance(value, dict):
         return set()
-    kept = [name for name in value if added.get(name, {}) is not None]
-    return {each for name in kept for each in (f"{path}/{name}", *names(value[name], added.get(name), f"{path}/{name}"))}
+    kept = {name: f"{path}/{name}" for name in value if added.get(name, {}) is not None}
+    return {each for name, inner in kept.items() for each in (inner, *names(value[name], added.get(name), inner))}
 
 
 def follow(server, release):
