@@ -2,6 +2,7 @@
 
 import os
 import pathlib
+import shutil
 import signal
 import subprocess
 
@@ -111,6 +112,24 @@ def test_a_move_ends_the_command_and_keeps_its_mapped_pages(cluster, name, host,
     quorate(cluster, "volume", "move", name)
     assert second.wait_owner().shell("cat mapped") == "dirty" and not is_alive(command)
     assert first.wait_standby().stop() == 0
+
+
+def test_a_move_does_not_wait_for_the_unmount(cluster, name, host, standby, tmp_path):
+    """The kernel takes a second to drop some gigabytes of cached files."""
+    slow, gate = tmp_path / "fusermount3", tmp_path / "gate"
+    slow.write_text(f'#!/bin/sh\nwhile [ "$1" = -uzq ] && [ -e {gate} ]; do sleep 0.05; done\n'
+                    f'exec {shutil.which("fusermount3")} "$@"\n')
+    slow.chmod(0o755)
+    first = host(command=DIARY, prefix=["env", f"PATH={tmp_path}:{os.environ['PATH']}"])
+    wait_command(first)
+    second = standby()
+    gate.touch()
+    try:
+        quorate(cluster, "volume", "move", name)
+        assert second.wait_owner().shell("cat diary") == "start\nend\n" and first.is_mounted()
+    finally:
+        gate.unlink()
+    assert not first.wait_standby().is_mounted()
 
 
 def test_a_stop_without_a_command_keeps_the_mapped_pages_of_others(host):

@@ -1,7 +1,7 @@
 // What the ownership protocol needs from its machine: the mounted directory, the command with its
 // descendants, the relay, and signals.
 //
-// Threads: that of the protocol. Calls return promptly, except for write_back().
+// Threads: that of the protocol. Calls return promptly, except for write_back() and unmount().
 #pragma once
 
 #include <optional>
@@ -38,8 +38,10 @@ class HostedApplication {
   virtual Result<void> write_back() = 0;
   // Whether the relay still has responses to deliver.
   virtual bool has_responses() = 0;
-  // After kill(): closes the ports and unmounts. May be called without start().
+  // After kill(): closes the ports. May be called without start().
   virtual void close() = 0;
+  // After close(). Takes as long as the kernel needs to drop the files that it has cached.
+  virtual void unmount() {}
 };
 
 }  // namespace quorate::volume

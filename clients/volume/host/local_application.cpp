@@ -121,6 +121,9 @@ void LocalApplication::close() {
     relay_.reset();
   }
   command_.wait(kMaxKeeperExitTime);
+}
+
+void LocalApplication::unmount() {
   if (!options_.command.empty()) mount_.unmount();
 }
 

@@ -33,6 +33,7 @@ class LocalApplication final : public HostedApplication {
   // Without a command, the mount stays. Once it is dead, it keeps applications from continuing in
   // the directory beneath.
   void close() override;
+  void unmount() override;
 
   // One of these comes last. Only an orderly exit uncovers the directory.
   void prepare_exit(bool is_orderly);

@@ -42,7 +42,10 @@ Result<OwnershipEnd> Ownership::run() {
   abandon();
   const std::optional<ShippingFailure> failed = failure();
   host_.application.close();
-  release_volume(host_);
+  // The successor need not wait for the unmount. After a failure, the release may wait for longer.
+  if (end) release_volume(host_);
+  host_.application.unmount();
+  if (!end) release_volume(host_);
   if (end || has_exited || !failed || !failed->is_volume_lost ||
       host_.application.poll_stop_request())
     return end;
