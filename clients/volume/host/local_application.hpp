@@ -30,9 +30,9 @@ class LocalApplication final : public HostedApplication {
   bool is_gone() override { return command_.is_gone(); }
   Result<void> write_back() override;
   bool has_responses() override;
+  void close() override;
   // Without a command, the mount stays. Once it is dead, it keeps applications from continuing in
   // the directory beneath.
-  void close() override;
   void unmount() override;
 
   // One of these comes last. Only an orderly exit uncovers the directory.
