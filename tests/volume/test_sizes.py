@@ -6,6 +6,7 @@ QUORATE_TEST_SIZES lists the cases as FILESxBYTES. With `-s`, pytest shows their
 import os
 import pathlib
 import shutil
+import subprocess
 import sys
 import time
 from collections.abc import Callable
@@ -28,6 +29,14 @@ def peak_mib(host: Host) -> int:
 def has_fetched(host: Host) -> bool:
     assert host.is_running(), host.log()
     return "The volume's owner is on" in host.log() or host.is_owner()
+
+
+def forget_cached_pages(directory: pathlib.Path) -> None:
+    """Otherwise a small case reads from memory, and a large one from the disk if the kernel has reclaimed its pages."""
+    subprocess.run(["sync", "--file-system", directory], check=True)
+    for path in filter(pathlib.Path.is_file, directory.rglob("*")):
+        with path.open("rb") as file:
+            os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
 
 
 def state_of(cluster: Cluster, name: str) -> dict:
@@ -59,6 +68,7 @@ def test_files_are_written_taken_over_and_deleted(cluster: Cluster, name: str, h
     timed("fetch", second, lambda: wait_until(lambda: has_fetched(second), patience_s))
     timed("take over", second, lambda: first.kill() or second.wait_owner())
     shutil.rmtree(first.cache)
+    forget_cached_pages(second.cache)
     on_files("read", second)
     on_files("delete", second)
 
