@@ -64,9 +64,16 @@ run_pytest() {
     "${workers[@]}" "tests/$1"
 }
 
+# children_cpu_s PID: of those that have ended, which excludes daemons such as PostgreSQL.
+children_cpu_s() {
+  local fields
+  read -ra fields <"/proc/$1/stat"
+  echo $(((fields[15] + fields[16]) / $(getconf CLK_TCK)))
+}
+
 # run_group PRESET GROUP: runs one built group and prints its line, below what failed or was skipped.
-run_group() {
-  local preset=$1 group=$2 status started=$SECONDS log counts runs=()
+run_group() (
+  local preset=$1 group=$2 status started=$SECONDS shell=$BASHPID log counts runs=()
   log=$(log_file "$preset-$suite-$group")
   rm -f "$log.xml" "$log.pytest.xml"
   if has_ctest_tests "$group"; then
@@ -83,8 +90,8 @@ run_group() {
   fi
   ((${#runs[@]})) || die "the group '$group' has no tests for the preset '$preset'"
   counts=$(/usr/bin/python3 -m tools.junit "${runs[@]}")
-  printf '%-9s %s in %d s\n' "$group" "$counts" $((SECONDS - started))
-}
+  printf '%-9s %s in %d s, with %d s of processor time\n' "$group" "$counts" $((SECONDS - started)) "$(children_cpu_s "$shell")"
+)
 
 # run_groups PRESET GROUP...: one after the other.
 run_groups() {
