@@ -33,7 +33,8 @@ def patch_server(module: Any) -> None:
     start = module.Server.start
 
     def create_and_start(server: Any, *arguments: Any, **options: Any) -> Any:
-        words = [word for flag in server.flags for word in str(flag).split("=", 1)]
+        words = [word for flag in map(str, server.flags)
+                 for word in (flag.split("=", 1) if flag.startswith("--") else [flag])]
         founding = [pair for pair in itertools.pairwise(words) if pair[0] in FOUNDING]
         named = [server.folder / name for option, value in founding if option in FOUNDING[:2]
                  for name in value.split(",")]
@@ -44,7 +45,8 @@ def patch_server(module: Any) -> None:
         is_usual = not set(UNUSUAL) & set(words) and FIRST_START not in test and not is_new
         if server.process is None and is_usual and not any(map(os.path.lexists, databases)):
             creator = module.Server(server.folder, *itertools.chain(*founding))
-            creator.environment = server.environment
+            # Its traces would reach the test's collector before those of the server under test.
+            creator.environment = {name: value for name, value in server.environment.items() if "OTEL_" not in name}
             with pytest.MonkeyPatch.context() as patch:
                 patch.setattr(module, "BINARY", os.environ["RELEASED_CREATOR"])
                 start(creator)

@@ -1,8 +1,8 @@
 """Runs the tests of earlier releases' API and clients on today's binary, in clusters that the release has created.
 
 A test may fail only if tests/released_exceptions.toml says why, and then it must fail. One that could only fail by
-waiting for its timeout, or that only checks the release's own documents, is marked with `skip` there, and is not run.
-A test with a race is mended instead, by a diff in tests/released_repairs.
+waiting for its timeout, that would spoil the next one, or that only checks the release's own documents, is marked with
+`skip` there, and is not run. A test with a race is mended instead, by a diff in tests/released_repairs.
 """
 
 import argparse
