@@ -245,8 +245,10 @@ Result<NodeFiles> open_node_files(const std::string& engine_name, const NodeConf
   files.snapshots = open_snapshot_files(node.log);
   files.is_altered = is_altered(node);
   if (!files.is_altered && files.space->is_low()) forget_closed(node);
-  if (auto opened = open_database(engine_name, node, files, is_first_use); !opened)
-    return fail(opened);
+  const Result<void> opened = open_database(engine_name, node, files, is_first_use);
+  // Opening converts the files of an earlier release, and a start opens them more than once.
+  if (!files.is_altered && is_altered(node)) forget_closed(node);
+  if (!opened) return fail(opened);
   files.quarantined = fs::exists(quarantine_marker(node));
   if (has_lost_something(files)) {
     if (auto done = set_log_aside(node, files); !done) return fail(done);

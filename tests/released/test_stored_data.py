@@ -44,6 +44,28 @@ def test_values_that_another_sqlite_has_computed_leave_copies_equal_and_indexes_
     assert cluster.verify()["equal"] is True
 
 
+def note_closed(database):
+    """Describes the files as a release does when it stops. Unpacking has given them other inodes and times."""
+    files = [database.with_name(database.name + suffix) for suffix in ("", "-wal", "-state", "-state-wal")]
+    lines = [f"{each.st_ino} {each.st_size} {each.st_ctime_ns // 10**9}.{each.st_ctime_ns % 10**9}\n"
+             for each in (file.stat() for file in files if file.exists()) if each.st_size]
+    database.with_name(database.name + ".closed").write_text("".join(lines))
+
+
+@pytest.mark.parametrize("layout", ["embedded_stopped", "processes_stopped"])
+@pytest.mark.parametrize("release", ["661975b", "de06dacc", "fde1d31b"])
+def test_only_the_database_that_somebody_else_has_changed_is_doubted(unpack, release, layout):
+    cluster = unpack(f"{release}/{layout}")
+    databases = sorted(cluster.directory.rglob("data.db"))
+    assert len(databases) == 3
+    for database in databases:
+        note_closed(database)
+    databases[0].touch()
+    cluster.start()
+    cluster.wait_settled()
+    assert sum(process.log().count("was changed while") for process in cluster.processes.values()) == 1
+
+
 @pytest.mark.parametrize("fixture", [name for name in FIXTURES if name.endswith("/embedded_stopped")])
 def test_a_downloaded_backup_can_be_restored(unpack, fixture):
     cluster = unpack(fixture)
