@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <string_view>
 #include <thread>
 
 #include "core/storage/file_log_store.hpp"
@@ -242,7 +243,7 @@ TEST_CASE("a row is read at once by its key, and what could take long or has to 
         point, {.consistency = ReadConsistency::leader, .min_index = written->index});
   }
   // Under a sanitizer, even this query may be too slow to count as short.
-  if (answer || QUORATE_IS_SANITIZED == 0) {
+  if (answer || std::string_view(QUORATE_SANITIZERS).empty()) {
     REQUIRE(answer);
     REQUIRE(*answer);
     CHECK((*answer)->result.rows == std::vector<Row>{{std::int64_t{10}}});
