@@ -1,20 +1,37 @@
-"""Finds the files of the working tree that an earlier commit did not have."""
+"""Finds the files of the working tree that an earlier commit did not have, under any name.
 
+A file is followed through each later commit by git's detection of renames, which needs half of it unchanged.
+"""
+
+import os
+import shutil
 import subprocess
-from pathlib import Path, PurePosixPath
+import tempfile
+from collections.abc import Iterator
+from pathlib import Path
 
-# These went to another room, and have grown too much for git to recognise them.
-KNOWN_MOVES = {"server/api/routes.cpp": "server/app/routes.cpp"}
+# Where files of release 0.2 arrived without a rename that git detects. Commit 3bb2840f rewrote them as it moved them,
+# and 3813a99f copied the last one, whose original was deleted later.
+UNDETECTED_MOVES = {
+    "engines/sqlite/import/database_copy.cpp",
+    "engines/sqlite/import/database_copy.hpp",
+    "engines/sqlite/import/foreign_database.cpp",
+    "engines/sqlite/write/definition_checks.cpp",
+    "engines/sqlite/write/definition_checks.hpp",
+    "engines/sqlite/write/writer.cpp",
+    "engines/sqlite/write/writer.hpp",
+    "core/text/utf8.hpp",
+}
+CHANGED_NAMES = ("-z", "--name-status", "--find-renames", "-l0", "--diff-filter=ADR")
 
 
 class NoHistoryError(Exception):
     """The working tree cannot be compared with the commit. The message says what to do."""
 
 
-def git(*arguments: str) -> list[str]:
+def git(*arguments: str, **variables: str) -> list[str]:
     """Runs a command that prints names separated by zero bytes, and returns them."""
-    done = subprocess.run(["git", *arguments], stdout=subprocess.PIPE, text=True, check=True)
-    return done.stdout.split("\0")[:-1]
+    return subprocess.check_output(["git", *arguments], text=True, env=os.environ | variables).split("\0")[:-1]
 
 
 def require_commit(commit: str) -> None:
@@ -28,27 +45,32 @@ def require_commit(commit: str) -> None:
         )
 
 
-def is_moved(former: PurePosixPath, now: PurePosixPath) -> bool:
-    """Whether a file kept its name and its two top directories, or its only one. Others may now stand between them.
+def uncommitted_changes() -> list[str]:
+    """git finds renames only among the files of its index, so a copy of that gets the untracked ones."""
+    index = subprocess.check_output(["git", "rev-parse", "--git-path", "index"], text=True).strip()
+    with tempfile.TemporaryDirectory() as scratch:
+        copy = str(shutil.copy2(index, Path(scratch, "index")))
+        git("add", "--intent-to-add", ".", GIT_INDEX_FILE=copy)
+        return git("diff", *CHANGED_NAMES, "HEAD", "--", GIT_INDEX_FILE=copy)
 
-    C++ that went from server/ to clients/ or common/ only has to keep its name.
-    """
-    if KNOWN_MOVES.get(str(former)) == str(now):
-        return True
-    if former.parts[0] == "server" and now.parts[0] in ("clients", "common") and now.suffix in (".cpp", ".hpp"):
-        return former.name == now.name
-    top, directories = former.parent.parts[:2], now.parent.parts
-    return former.name == now.name and bool(top) and directories[:1] == top[:1] and top[-1] in directories
+
+def changes_since(commit: str) -> Iterator[tuple[str | None, str | None]]:
+    """Yields the former and the new name of each file that was added, renamed or deleted, the earliest first."""
+    committed = git("log", "--reverse", "--topo-order", "--format=", *CHANGED_NAMES, f"{commit}..HEAD", "--")
+    words = iter(committed + uncommitted_changes())
+    for status in words:
+        former = None if status == "A" else next(words)
+        yield former, None if status == "D" else next(words)
 
 
 def find_new_files(commit: str) -> list[str]:
     """Returns the new files, tracked or not, without those that were only moved."""
     require_commit(commit)
-    listed = git("ls-files", "-z", "--cached", "--others", "--exclude-standard")
-    present = {name for name in listed if Path(name).is_file()}
     old = set(git("ls-tree", "-z", "-r", "--name-only", commit))
-    renamed = set(git("diff", "-z", "--name-only", "--find-renames", "-l0", "--diff-filter=R", commit, "--"))
-    gone = [PurePosixPath(name) for name in old - present]
-    return sorted(
-        name for name in present - old - renamed if not any(is_moved(former, PurePosixPath(name)) for former in gone)
-    )
+    for former, name in changes_since(commit):
+        is_old = former in old or (former is None and name in UNDETECTED_MOVES)
+        old -= {former}
+        if is_old and name is not None:
+            old.add(name)
+    listed = git("ls-files", "-z", "--cached", "--others", "--exclude-standard")
+    return sorted(name for name in set(listed) - old if Path(name).is_file())

@@ -179,19 +179,7 @@ def test_code_that_does_not_compile_is_not_clean(repository):
 
 def test_moved_files_stay_old(repository):
     git(repository, "mv", "lib/old/script", "renamed")
-    (repository / "lib/old/unused.py").unlink()
-    write(repository, {"lib/old/room/unused.py": "import json\nimport sys\n"})
     assert lint(repository, status=0) == ""
-    write(repository, {"lib/other/unused.py": "import re\n"})
-    assert "ruff: FAILED (files: 1)" in lint(repository, status=1)
-
-
-def test_files_stay_old_when_their_directory_moves_down(repository):
-    (repository / "lib/old/unused.py").unlink()
-    write(repository, {"lib/roof/old/unused.py": "import json\nimport sys\n"})
-    assert lint(repository, status=0) == ""
-    write(repository, {"other/lib/old/unused.py": "import re\n"})
-    assert "ruff: FAILED (files: 1)" in lint(repository, status=1)
 
 
 def test_only_named_files_are_checked(repository):
