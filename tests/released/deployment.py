@@ -157,9 +157,10 @@ class Deployment:
             process.headers = {"Authorization": f"Bearer {token}"}
 
     def client_variables(self) -> dict[str, str]:
-        """Returns what a command needs to reach a joined cluster."""
-        return {"QUORATE_URL": ",".join(process.url for process in self.servers()), "QUORATE_CA": CA,
-                "QUORATE_TOKEN": self.first().headers["Authorization"].removeprefix("Bearer ")}
+        """Returns what a command needs to reach a cluster that has users."""
+        return {"QUORATE_URL": ",".join(process.url for process in self.servers() if process.is_running()),
+                "QUORATE_TOKEN": self.first().headers["Authorization"].removeprefix("Bearer "),
+                **({"QUORATE_CA": CA} if self.layout == "joined" else {})}
 
     def run(self, *words: str) -> str:
         """Returns the output of such a command."""

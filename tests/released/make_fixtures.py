@@ -3,109 +3,30 @@
     /usr/bin/python3 tests/released/make_fixtures.py BINARY COMMIT FIRST_PORT [NAME...]
 
 Each fixture is an archive in tests/released/COMMIT: the files of all nodes, and manifest.json with what clients were
-told. A release needs a hundred ports below 20000 that no other one has.
+told. A release needs ten ports for each fixture, below 20000, that no other one has.
 """
 
 import argparse
-import datetime
 import json
 import pathlib
 import re
-import secrets
 import shutil
 import signal
 import subprocess
 import tarfile
 import tempfile
 import time
-from collections.abc import Callable
 
 import shop
-from deployment import BACKUPS, HISTORY_FLAGS, PORTS_PER_FIXTURE, Deployment, Json, Process, environment, transaction
+from deployment import BACKUPS, HISTORY_FLAGS, PORTS_PER_FIXTURE, Deployment, environment, transaction
 from joined import STORED_DIRECTORY, move_settings
+from recording import Recording
+from volume_scenarios import volume_killed, volume_stopped
 
 NOTES = """CREATE TABLE note (id INTEGER PRIMARY KEY, text); CREATE INDEX note_text ON note (lower(text));
 INSERT INTO note (text) SELECT 'Note ' || value FROM generate_series(1, 300); DELETE FROM note WHERE id % 7 = 0"""
 # The tests must find the history for as long as the release is supported.
 KEEP_S = 50 * 365 * 24 * 3600
-
-
-class Recording:
-    """Writes to a cluster, and notes in the manifest what was acknowledged."""
-
-    def __init__(self, cluster: Deployment, options: str) -> None:
-        self.cluster = cluster
-        self.has_users = "--admin-token-file" in options
-        self.has_backups = "--backup-to" in options
-        self.rounds = 0
-        self.manifest: Json = {"keys": [], "users": [], "moments": [], "mode": "quorum"}
-
-    def begin(self, with_users: bool = False) -> None:
-        self.cluster.start()
-        self.cluster.wait_settled()
-        if with_users and self.has_users:
-            self.cluster.log_in(self.add_user("ada", {"role": "admin"}))
-        self.cluster.first().write(*shop.SCHEMA)
-        self.write_round()
-        self.manifest["cluster_id"] = self.cluster.wait_settled()["cluster_id"]
-
-    def add_user(self, name: str, rights: Json) -> str:
-        """Returns a token of the new user."""
-        server = self.cluster.first()
-        password = f"the password of {name}"
-        server.call("PUT", f"/v1/users/{name}", json={**rights, "password": password})
-        login = {} if server.headers else {"auth": (name, password)}
-        token: str = server.call("POST", "/v1/tokens", json={"user": name}, **login)["token"]
-        self.manifest["users"].append({"name": name, "password": password, "token": token, **rights})
-        return token
-
-    def write_round(self) -> None:
-        server = self.cluster.first()
-        self.rounds += 1
-        if self.manifest["users"]:
-            self.add_user(f"clerk{self.rounds}", {"role": "read", "tables": {"audit": "none"}})
-        for statements in shop.writes(self.rounds):
-            server.write(*statements)
-        self.write_with_key("POST", "/v1/tables/customer/rows", json={"name": f"Row {self.rounds}"})
-        self.write_with_key("POST", "/v1/ingest?sql=INSERT+INTO+reading+VALUES+(?,?)&rows_per_transaction=2",
-                            data='["a",1]\n["b",2.5]\n["c","three"]\n', content_type="application/x-ndjson")
-        receipt = self.write_with_key("POST", "/v1/transactions", json=transaction(
-            "INSERT INTO reading VALUES ('dice', random()) RETURNING value, randomblob(4), datetime('now')",
-            "UPDATE stock SET count = count + 1"))
-        self.manifest["index"] = receipt["index"]
-        self.manifest["rows"] = {sql: server.rows(sql) for sql in shop.QUERIES}
-
-    def write_with_key(self, method: str, path: str, content_type: str = "application/json", **body: Json) -> Json:
-        headers = {"Idempotency-Key": f"key-{len(self.manifest['keys'])}", "Content-Type": content_type}
-        request = {"method": method, "path": path, "headers": headers, **body}
-        response = self.cluster.first().call(**request)
-        self.manifest["keys"].append({"request": request, "response": response})
-        return response
-
-    def note_moment(self) -> None:
-        time.sleep(1.1)
-        now = datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
-        self.manifest["moments"].append({"time": now, "index": self.manifest["index"], "rows": self.manifest["rows"]})
-
-    def download_backup(self) -> bytes:
-        response = self.cluster.first().request("GET", "/v1/backup")
-        assert response.ok, response.text
-        return response.content
-
-    def prepare_power_failure(self, process: Process, node: str) -> Callable[[], None]:
-        """Returns a function that takes the database of a killed node back to now, as a power failure may: only the
-        log is synced with every write."""
-        directory = self.cluster.directory / node
-        process.send(signal.SIGSTOP)
-        time.sleep(0.1)
-        names = ("data.db", "data.db-wal", "data.db-state", "data.db-state-wal")
-        files = {name: (directory / name).read_bytes() for name in names if (directory / name).exists()}
-        process.send(signal.SIGCONT)
-
-        def lose_writes() -> None:
-            for name, content in files.items():
-                (directory / name).write_bytes(content)
-        return lose_writes
 
 
 def embedded_stopped(recording: Recording) -> None:
@@ -216,8 +137,7 @@ def record_history(recording: Recording) -> None:
     cluster = recording.cluster
     recording.begin(with_users=True)
     cluster.stop()
-    (cluster.directory / "backup.key").write_text(secrets.token_hex(32))
-    (cluster.directory / "backup.key").chmod(0o600)
+    recording.create_backup_key()
     cluster.start(*HISTORY_FLAGS)
     server = cluster.first()
     server.call("PUT", "/v1/history", json={"tables": ["customer", "purchase", "stock"], "keep_seconds": KEEP_S})
@@ -328,8 +248,11 @@ def main() -> None:
     target = pathlib.Path(__file__).with_name(arguments.commit)
     target.mkdir(exist_ok=True)
     scenarios = SCENARIOS + (HISTORY_SCENARIOS if "--webhook-hosts" in options else [])
-    if "mount" in subprocess.check_output([arguments.binary, "--help"], text=True).split():
+    commands = re.findall(r"^ +(\w+)  ", subprocess.check_output([arguments.binary, "--help"], text=True), re.MULTILINE)
+    if "mount" in commands:
         scenarios.append(("joined", joined_killed))
+    if "volume" in commands:
+        scenarios += [("embedded", volume_stopped), ("processes", volume_killed)]
     for number, (layout, scenario) in enumerate(scenarios):
         if arguments.names and scenario.__name__ not in arguments.names:
             continue
@@ -345,7 +268,7 @@ def main() -> None:
             manifest = {"layout": layout, "first_port": port, **recording.manifest}
             (directory / "manifest.json").write_text(json.dumps(manifest))
             path = target / f"{scenario.__name__}.tar.xz"
-            with tarfile.open(path, "w:xz") as archive:
+            with tarfile.open(path, "w:xz", preset=8) as archive:
                 archive.add(directory, ".", filter=without_owner)
             print(f"{path.name}: {path.stat().st_size} bytes")
 

@@ -7,7 +7,7 @@ import shop
 from deployment import BINARY, PATIENCE_S, environment
 from stored import FIXTURES
 
-VERSIONS = {"2aa78ee": "0.1", "661975b": "0.2", "de06dacc": "0.3", "fde1d31b": "0.4"}
+VERSIONS = {"2aa78ee": "0.1", "661975b": "0.2", "de06dacc": "0.3", "fde1d31b": "0.4", "9703e153": "0.5"}
 
 
 @pytest.mark.parametrize("fixture", FIXTURES)
@@ -53,7 +53,7 @@ def note_closed(database):
 
 
 @pytest.mark.parametrize("layout", ["embedded_stopped", "processes_stopped"])
-@pytest.mark.parametrize("release", ["661975b", "de06dacc", "fde1d31b"])
+@pytest.mark.parametrize("release", ["661975b", "de06dacc", "fde1d31b", "9703e153"])
 def test_only_the_database_that_somebody_else_has_changed_is_doubted(unpack, release, layout):
     cluster = unpack(f"{release}/{layout}")
     databases = sorted(cluster.directory.rglob("data.db"))
