@@ -22,6 +22,8 @@ from tests.api.s3_server import BUCKET, environment_for, s3_server
 from tests.api.s3_stand_ins import Relay, refusal
 from tests.bench.large import MOST_MEBIBYTES, most_memory
 from tests.bench.running import BINARY, ROOT, TIMEOUT_S, write
+from tests.harness.server import ServerProcess
+from tests.harness.waiting import wait_until
 
 PATIENCE_S = 1800
 STEP_MEGABYTES = 10
@@ -58,13 +60,10 @@ class Scene:
     def serving(self, environment: dict[str, str], *flags: str) -> Iterator[tuple[str, int]]:
         command = [BINARY, "serve", "--listen", "127.0.0.1:0", "--db", str(self.database), "--log-level", "warn",
                    *flags]
-        with subprocess.Popen(command, env=environment, stdout=subprocess.PIPE, text=True) as process:
-            try:
-                url = (process.stdout.readline() if process.stdout else "").split()[-1]
-                write(url, "CREATE TABLE IF NOT EXISTS file (body BLOB)")
-                yield url, process.pid
-            finally:
-                process.terminate()
+        with ServerProcess(self.folder / "server.log", environment=environment).listen(command) as server:
+            write(server.url, "CREATE TABLE IF NOT EXISTS file (body BLOB)")
+            yield server.url, server.process.pid
+            server.stop(PATIENCE_S)
 
     def show(self, what: str, began: float, memory: int, is_exact: bool | None = None) -> None:
         exact = {None: "", True: "yes", False: "NO"}[is_exact]
@@ -73,10 +72,8 @@ class Scene:
 
     def back_up(self, what: str, url: str, process: int) -> None:
         began, index = time.monotonic(), cluster_at(url)["commit_index"]
-        while cluster_at(url).get("backup", {}).get("index", 0) < index:
-            if time.monotonic() - began > PATIENCE_S:
-                sys.exit(f"The backup did not catch up: {cluster_at(url)}")
-            time.sleep(0.2)
+        if not wait_until(lambda: cluster_at(url).get("backup", {}).get("index", 0) >= index, PATIENCE_S, 0.2):
+            sys.exit(f"The backup did not catch up: {cluster_at(url)}")
         self.show(what, began, most_memory(process))
 
     def restore(self, moment: str, rows: int) -> None:

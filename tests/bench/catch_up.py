@@ -17,11 +17,12 @@ import tempfile
 import threading
 import time
 
-from tests.chaos.hosts import wait_until
 from tests.chaos.report import print_table
-from tests.cluster.processes import BINARY, ROOT, Cluster
+from tests.cluster.processes import Cluster
+from tests.harness.paths import BINARY, ROOT
+from tests.harness.waiting import wait_until
 
-BENCH = ROOT / "build/release/tests/bench/quorate-bench"
+BENCH = BINARY.parent / "tests/bench/quorate-bench"
 REPLAY_TIMEOUT_S = 300
 JOIN_TIMEOUT_S = 900
 LOAD_TIMEOUT_S = 600

@@ -14,11 +14,12 @@ import subprocess
 import tempfile
 import time
 
-from tests.chaos.hosts import wait_until
 from tests.chaos.report import print_table
-from tests.cluster.processes import BINARY, ROOT
+from tests.harness.paths import BINARY
+from tests.harness.ports import free_port
+from tests.harness.server import ServerProcess
 
-BENCH = ROOT / "build/release/tests/bench/quorate-bench"
+BENCH = BINARY.parent / "tests/bench/quorate-bench"
 SERVER = os.environ["QUORATE_TEST_POSTGRES"]
 SMALLEST, ROWS = 10**15, 10_240  # as kSmallestNumber and kPreparedRows
 TABLE = ("DROP TABLE IF EXISTS account; CREATE TABLE account (id bigint PRIMARY KEY, owner text NOT NULL, "
@@ -58,24 +59,17 @@ def main():
     options = parser.parse_args()
     subprocess.run(["psql", "-q", SERVER, "-c", TABLE], check=True, stderr=subprocess.DEVNULL)
     subprocess.run(["psql", "-q", SERVER, "-c", "VACUUM ANALYZE account"], check=True)
-    port = 18_943
-    server = subprocess.Popen([BINARY, "serve", "--engine", "postgres", "--db", SERVER, "--listen", f"127.0.0.1:{port}"],
-                              stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
-    found = {name: [] for name in SCRIPTS}
-    try:
-        ready = ["curl", "-sf", f"http://127.0.0.1:{port}/readyz"]
-        assert wait_until(lambda: subprocess.run(ready, capture_output=True, check=False).returncode == 0, 30)
-        with tempfile.TemporaryDirectory() as folder:
-            script = pathlib.Path(folder) / "script.sql"
-            for _ in range(options.rounds):
-                for name, text in SCRIPTS.items():
-                    script.write_text(text, encoding="utf-8")
-                    own = run_quorate(port, "SELECT" in name, options.connections, options.seconds)
-                    found[name].append((own, run_pgbench(script, options.connections, options.seconds)))
-                    time.sleep(0.2)
-    finally:
-        server.terminate()
-        server.wait()
+    port, found = free_port(), {name: [] for name in SCRIPTS}
+    with tempfile.TemporaryDirectory() as folder, ServerProcess(pathlib.Path(folder) / "log") as server:
+        server.listen([BINARY, "serve", "--engine", "postgres", "--db", SERVER, "--listen", f"127.0.0.1:{port}"])
+        server.wait_ready()
+        script = pathlib.Path(folder) / "script.sql"
+        for _ in range(options.rounds):
+            for name, text in SCRIPTS.items():
+                script.write_text(text, encoding="utf-8")
+                own = run_quorate(port, "SELECT" in name, options.connections, options.seconds)
+                found[name].append((own, run_pgbench(script, options.connections, options.seconds)))
+                time.sleep(0.2)
     rows = []
     for name, pairs in found.items():
         own, other = (statistics.median(column) for column in zip(*pairs))

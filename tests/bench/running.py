@@ -1,7 +1,6 @@
 """Three processes for a benchmark, whose statements may take long."""
 
 import contextlib
-import os
 import pathlib
 import sys
 import tempfile
@@ -10,9 +9,8 @@ from collections.abc import Iterator
 import requests
 
 from tests.chaos.cluster import Cluster
+from tests.harness.paths import BINARY, ROOT
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-BINARY = os.environ.get("QUORATE_BINARY", str(ROOT / "build/release/quorate"))
 TIMEOUT_S = 120
 
 

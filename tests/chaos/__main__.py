@@ -10,6 +10,8 @@ import sys
 import tempfile
 import time
 
+from tests.harness.paths import BINARY
+
 from . import file_faults, import_faults  # noqa: F401  (they add to FAULTS)
 from .backup_check import BackupProbe, backup_flags
 from .checker import check, print_findings
@@ -24,7 +26,6 @@ from .report import print_faults, print_operations, longest_write_gap
 from .shim import compile_shim
 from .sweep import sweep
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
 START_TIMEOUT_S = 60
 SETTLE_S = 4  # longer than any request may wait: nothing is under way any more
 NETWORK_FAULTS = {"partition", "one_way", "slow_link"}
@@ -40,7 +41,7 @@ def parse_options(arguments=None):
     parser.add_argument("--nodes", type=int, default=3)
     parser.add_argument("--witness", action="store_true", help="a voter without data besides the nodes")
     parser.add_argument("--faults", default=",".join(FAULTS), help="some of these; by default all: %(default)s")
-    parser.add_argument("--binary", default=os.environ.get("QUORATE_BINARY", str(ROOT / "build/release/quorate")),
+    parser.add_argument("--binary", default=str(BINARY),
                         help="the server; a name that ends with .py is run by this Python")
     parser.add_argument("--mode", default="quorum", choices=("quorum", "dual_write"))
     parser.add_argument("--embedded", action="store_true", help="one process with three nodes inside")

@@ -9,10 +9,11 @@ import subprocess
 import tempfile
 import threading
 
+from tests.harness.waiting import wait_until
+
 from .cluster import Cluster
 from .findings import Findings
 from .history import FAIL, LIST_APPEND, OK, Operation
-from .hosts import wait_until
 
 PAUSE_S = 5
 PATIENCE_S = 180

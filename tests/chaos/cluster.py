@@ -5,8 +5,11 @@ This is the only file that knows the server's command line and the parts of its 
 
 import threading
 
+from tests.harness.server import answers_ready
+from tests.harness.waiting import wait_until
+
 from .client import ask
-from .hosts import Host, wait_until
+from .hosts import Host
 from .networks import LoopbackNetwork, NamespaceNetwork
 from .shim import ShimControl
 from .volumes import Folder, SmallDisk
@@ -94,8 +97,7 @@ class Cluster:
         return max(((status["term"], status["leader"]) for status in known), default=None)
 
     def is_ready(self, host):
-        answer = ask(host, "GET", "/readyz", timeout_s=ASK_TIMEOUT_S) if host.is_answering else None
-        return answer is not None and answer.is_ok
+        return host.is_answering and answers_ready(host.url, ASK_TIMEOUT_S)
 
     def wait_ready(self, timeout_s, hosts=None):
         """Whether all of the hosts came to answer /readyz with 200."""

@@ -14,10 +14,12 @@ import tempfile
 import threading
 import time
 
-from .__main__ import ROOT, command_of
+from tests.harness.paths import BINARY
+from tests.harness.waiting import wait_until
+
+from .__main__ import command_of
 from .client import NOT_APPLIED, Broken, Connection, NotSent
 from .cluster import Cluster
-from .hosts import wait_until
 from .report import print_table
 from .restarts import measure_restarts
 from .sweep import sweep
@@ -178,7 +180,7 @@ def main(arguments=None):
     parser.add_argument("--rounds", type=int, default=50)
     parser.add_argument("--nodes", type=int, default=3)
     parser.add_argument("--mode", default="quorum", choices=("quorum", "dual_write"))
-    parser.add_argument("--binary", default=os.environ.get("QUORATE_BINARY", str(ROOT / "build/release/quorate")))
+    parser.add_argument("--binary", default=str(BINARY))
     options = parser.parse_args(arguments)
     sweep(tempfile.gettempdir())
     folder = pathlib.Path(tempfile.mkdtemp(prefix=f"quorate-chaos-{os.getpid()}-"))

@@ -9,7 +9,8 @@ import collections
 import math
 import time
 
-from .hosts import wait_until
+from tests.harness.waiting import wait_until
+
 
 READY_TIMEOUT_S = 90
 MEMBER_TIMEOUT_S = 60

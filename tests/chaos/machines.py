@@ -1,18 +1,17 @@
 """Machines that become nodes as the manual says: with `quorate cluster init` and `join`."""
 
 import json
-import os
 import pathlib
 import re
 import shlex
-import subprocess
 
 import requests
 
-from chaos.hosts import Host, wait_until
+from chaos.hosts import Host
 from chaos.volumes import Folder
 
-PATIENCE_S = float(os.environ.get("QUORATE_TEST_PATIENCE_S", "90"))
+from tests.harness.commands import environment, run
+from tests.harness.waiting import PATIENCE_S, wait_until
 
 
 class Machine(Host):
@@ -41,17 +40,8 @@ class Machine(Host):
 
     def run(self, line, **variables):
         """A command that ends, as the admin."""
-        environment = {key: value for key, value in os.environ.items() if not key.startswith("QUORATE_")}
-        return subprocess.run([*self.network.command_prefix(self.name), *self.words(line)], cwd=self.folder, text=True,
-                              env={**environment, **self.site.variables, **variables}, capture_output=True,
-                              stdin=subprocess.DEVNULL, timeout=2 * PATIENCE_S, check=False)
-
-    def log(self):
-        return self.log_path.read_text(errors="replace")
-
-    def wait_log(self, text):
-        assert wait_until(lambda: text in self.log() or not self.is_running, PATIENCE_S), self.log()
-        assert text in self.log(), self.log()
+        return run(*self.network.command_prefix(self.name), *self.words(line), status=None, cwd=self.folder,
+                   env=environment(**self.site.variables | variables), timeout_s=2 * PATIENCE_S)
 
 
 class Site:

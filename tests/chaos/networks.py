@@ -7,15 +7,13 @@ also ask nodes that are cut off from the others.
 
 import ipaddress
 import os
-import random
 import re
 import shutil
-import socket
-import subprocess
+
+from tests.harness import commands
+from tests.harness.ports import Ports
 
 COMMAND_TIMEOUT_S = 20
-FIRST_PORT, LAST_PORT = 20_000, 32_000  # below the ports that the kernel gives to outgoing connections
-MAX_PORT_ATTEMPTS = 1000
 NAMESPACE_PORTS = (8080, 9090)
 # The headers of IP and TCP, with all their options but no data, take at most 80 bytes.
 PACKETS_WITH_DATA = ("-m", "length", "--length", "81:65535")
@@ -23,8 +21,7 @@ PACKETS_WITH_DATA = ("-m", "length", "--length", "81:65535")
 
 def run(*command, check=True):
     """Runs an administration command; returns its standard output. Raises with what it printed if it fails."""
-    done = subprocess.run(list(map(str, command)), capture_output=True, text=True, timeout=COMMAND_TIMEOUT_S,
-                          check=False)
+    done = commands.run(*command, status=None, timeout_s=COMMAND_TIMEOUT_S)
     if check and done.returncode != 0:
         raise RuntimeError(f"{' '.join(map(str, command))}: {done.stderr.strip() or done.stdout.strip()}")
     return done.stdout
@@ -37,7 +34,7 @@ class LoopbackNetwork:
 
     def __init__(self, names):
         self.names = list(names)
-        self._reservations = []
+        self._ports = Ports()
 
     def address(self, _name):
         return "127.0.0.1"
@@ -47,30 +44,13 @@ class LoopbackNetwork:
 
     def take_ports(self, _name):
         """A port for clients and one for peers."""
-        return self._take_port(), self._take_port()
-
-    def _take_port(self):
-        for _ in range(MAX_PORT_ATTEMPTS):
-            port = random.randrange(FIRST_PORT, LAST_PORT)
-            # Keeps tests in other processes off the port, also while its node is down.
-            reservation = socket.socket(socket.AF_UNIX)
-            with socket.socket() as probe:
-                try:
-                    reservation.bind(f"\0quorate-test-port-{port}")
-                    probe.bind(("127.0.0.1", port))
-                except OSError:
-                    reservation.close()
-                    continue
-            self._reservations.append(reservation)
-            return port
-        raise RuntimeError("no free port")
+        return self._ports.take(), self._ports.take()
 
     def heal(self):
         """Nothing can be broken."""
 
     def close(self):
-        for reservation in self._reservations:
-            reservation.close()
+        self._ports.close()
 
 
 class NamespaceNetwork:

@@ -5,10 +5,11 @@ import os
 import pathlib
 import shutil
 import signal
-import subprocess
 import urllib.request
 
-from .hosts import wait_until
+from tests.harness.process import Process
+from tests.harness.waiting import wait_until
+
 
 ASK_TIMEOUT_S = 2
 END_TIMEOUT_S = 10
@@ -17,27 +18,16 @@ TTL_S = 20  # the shortest that Patroni takes
 AS_OWNER = ["runuser", "-u", "postgres", "--"] if os.geteuid() == 0 else []  # PostgreSQL does not run as root
 
 
-class Program:
-    """A process in a session of its own, with a log."""
+class Program(Process):
+    """A process in a session of its own, with a log. kill() ends all of its session."""
 
     def __init__(self, name, folder, *command):
-        self.name, self._folder, self._command = name, folder, list(map(str, command))
-        self._process = None
+        super().__init__(folder / f"{name}.log", folder, os.environ)
+        self.name, self._command = name, command
 
     def start(self):
-        with open(self._folder / f"{self.name}.log", "ab") as log:
-            self._process = subprocess.Popen(self._command, stdin=subprocess.DEVNULL, stdout=log,
-                                             stderr=log, cwd=self._folder, start_new_session=True)
-        (self._folder / f"{self.name}.pid").write_text(str(self._process.pid), encoding="utf-8")
-
-    def kill(self):
-        """SIGKILL for all of its session."""
-        if self._process is not None:
-            try:
-                os.killpg(self._process.pid, signal.SIGKILL)
-            except ProcessLookupError:
-                pass
-            self._process.wait(END_TIMEOUT_S)
+        self.launch(self._command, start_new_session=True)
+        (self.cwd / f"{self.name}.pid").write_text(str(self.process.pid), encoding="utf-8")
 
 
 class Server:

@@ -12,12 +12,14 @@ import sys
 import tempfile
 import time
 
+from tests.harness.paths import BINARY
+from tests.harness.waiting import wait_until
+
 from . import shards
-from .__main__ import ROOT, START_TIMEOUT_S, command_of
+from .__main__ import START_TIMEOUT_S, command_of
 from .checker import check, print_findings
 from .cluster import Cluster
 from .history import OK, WRITES, HistoryWriter, read_history
-from .hosts import wait_until
 from .load import Load
 from .patroni import TTL_S, PatroniCluster
 from .report import longest_write_gap, print_operations, print_table
@@ -102,7 +104,7 @@ def main(arguments=None):
     parser.add_argument("--seed", type=int, default=random.SystemRandom().randrange(1 << 32))
     parser.add_argument("--clients", type=int, default=12)
     parser.add_argument("--rate", type=float, default=150, help="operations a second, of all clients together")
-    parser.add_argument("--binary", default=os.environ.get("QUORATE_BINARY", str(ROOT / "build/release/quorate")))
+    parser.add_argument("--binary", default=str(BINARY))
     options = parser.parse_args(arguments)
     if options.shards:
         if options.mode:

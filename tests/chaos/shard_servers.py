@@ -8,7 +8,8 @@ import signal
 import subprocess
 from collections.abc import Callable
 
-from .hosts import wait_until
+from tests.harness.waiting import wait_until
+
 from .patroni import AS_OWNER, LOOPBACK
 
 PATIENCE_S = 120

@@ -13,9 +13,10 @@ import tempfile
 import threading
 import time
 
+from tests.harness.waiting import wait_until
+
 from .__main__ import command_of
 from .client import APPLIED, NOT_APPLIED, UNKNOWN, Broken, Connection, NotSent
-from .hosts import wait_until
 from .shard_servers import ACCOUNTS, PATIENCE_S, ShardedDatabase
 
 REQUEST_TIMEOUT_MS = 8000

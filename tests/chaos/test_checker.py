@@ -2,12 +2,13 @@
 system can produce, so it must be caught whatever the seed."""
 
 import copy
-import pathlib
 import random
 import subprocess
 import sys
 
 import pytest
+
+from tests.harness.paths import ROOT
 
 from . import history
 from .checker import check, main
@@ -15,7 +16,6 @@ from .history import FAIL, OK, UNKNOWN, Operation, read_history, write_history
 from .mutations import MUTATIONS, torn_transfer, without_indexes
 from .simulated_history import simulate
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
 GOOD_SEEDS = 60
 MUTATED_SEEDS = 25
 

@@ -12,15 +12,17 @@ import time
 
 import pytest
 
+from tests.harness.paths import ROOT
+from tests.harness.waiting import wait_until
+
 from .client import ask
-from .hosts import Host, wait_until
+from .hosts import Host
 from .networks import LoopbackNetwork, NamespaceNetwork, run
 from .shim import COMPILERS, ShimControl, compile_shim
 from .sweep import command_line, sweep
 from .volumes import Folder, SmallDisk
 
 FAKE = pathlib.Path(__file__).with_name("fake_server.py")
-ROOT = pathlib.Path(__file__).resolve().parents[2]
 WAIT_S = 20
 
 

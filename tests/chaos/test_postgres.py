@@ -1,16 +1,15 @@
 """Quorate in front of a PostgreSQL cluster. `./dev chaos-postgres` kills its leaders for longer."""
 
-import os
 import pathlib
 import tempfile
 
 import pytest
 
+from tests.harness.paths import BINARY
+from tests.harness.waiting import wait_until
+
 from . import postgres
 from .client import ask
-from .hosts import wait_until
-
-pytestmark = pytest.mark.skipif("QUORATE_BINARY" not in os.environ, reason="QUORATE_BINARY names no server")
 
 
 @pytest.mark.parametrize("flags", [[], ["--mode", "dual_write"]], ids=["no mode", "dual_write"])
@@ -20,7 +19,7 @@ def test_the_leader_of_postgresql_can_die(flags):
 
 def test_standbys_are_read_and_shown():
     with tempfile.TemporaryDirectory() as name:
-        with postgres.served_cluster(os.environ["QUORATE_BINARY"], pathlib.Path(name)) as (database, processes):
+        with postgres.served_cluster(str(BINARY), pathlib.Path(name)) as (database, processes):
             host = processes.hosts[0]
             # Patroni calls a standby "running" before it has connected to the leader.
             wait_until(lambda: len(ask(host, "GET", "/v1/cluster").body["nodes"]) == 3, postgres.WHOLE_TIMEOUT_S, 0.2)

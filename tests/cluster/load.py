@@ -6,7 +6,8 @@ import time
 
 from processes import PATIENCE_S
 from chaos.client import APPLIED, NOT_APPLIED, UNKNOWN, Broken, Connection, NotSent
-from chaos.hosts import wait_until
+
+from tests.harness.waiting import wait_until
 
 WRITERS = 4
 PAUSE_S = 0.002

@@ -1,36 +1,33 @@
 """Clusters of real processes: nodes with folders and loopback ports of their own, which are started, stopped, killed and
-asked over HTTP. QUORATE_BINARY names the server; otherwise build/release/quorate is taken."""
+asked over HTTP."""
 
-import os
 import pathlib
-import shutil
 import sqlite3
 import sys
 
 import requests
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-sys.path.insert(0, str(ROOT / "tests"))
+sys.path[:0] = map(str, pathlib.Path(__file__).resolve().parents[1:3])
 
-from chaos.hosts import Host, wait_until  # noqa: E402  (found only now)
+from chaos.hosts import Host  # noqa: E402  (found only now)
 from chaos.networks import LoopbackNetwork  # noqa: E402
 from chaos.volumes import Folder  # noqa: E402
 
-BINARY = pathlib.Path(os.environ.get("QUORATE_BINARY", ROOT / "build/release/quorate")).absolute()
-# Bounds for a machine that is busy with other things. What is waited for usually comes in a second or two.
-PATIENCE_S = float(os.environ.get("QUORATE_TEST_PATIENCE_S", "90"))
+from tests.harness.commands import LEASH  # noqa: E402
+from tests.harness.paths import BINARY, ROOT  # noqa: E402, F401  (passed on)
+from tests.harness.waiting import PATIENCE_S, wait_until  # noqa: E402
+
 HTTP_TIMEOUT_S = 60
 VERIFY_TIMEOUT_MS = 60_000
 # For tests in which no write may fail: on a busy machine no leader is to be lost by chance.
 PATIENT = ["--election-timeout-ms", "1500"]
-LOG_TAIL_CHARACTERS = 4000
 
 
 class LeashedNetwork(LoopbackNetwork):
     """What is started here ends with the tests, however those end."""
 
     def command_prefix(self, _name):
-        return ["setpriv", "--pdeathsig", "KILL"] if shutil.which("setpriv") else []
+        return LEASH
 
 
 class Node(Host):
@@ -54,23 +51,7 @@ class Node(Host):
         return [self.binary, "serve", "--node-id", self.id, "--listen", f"{self.address}:{self.http_port}",
                 "--peer-listen", self.peer, "--db", self.database, *flags]
 
-    def start(self, arguments=None):
-        self.log_begins = self.log_path.stat().st_size if self.log_path.exists() else 0
-        super().start(arguments)
-
-    # --- Its log ---
-
-    def log(self):
-        """Since the last start."""
-        return self.log_path.read_bytes()[self.log_begins:].decode(errors="replace")
-
-    def wait_log(self, *parts):
-        """Until one line has all of these parts; returns it."""
-        def find():
-            return next((line for line in self.log().splitlines() if all(part in line for part in parts)), None)
-        line = wait_until(find, PATIENCE_S)
-        assert line, f"no line with {parts} in the log of {self.name}:\n{self.log_tail(LOG_TAIL_CHARACTERS)}"
-        return line
+    log = Host.log_since_start
 
     # --- Requests ---
 
@@ -104,14 +85,6 @@ class Node(Host):
         except requests.exceptions.RequestException:
             return None
         return response.json() if response.status_code == 200 else None
-
-    def is_ready(self):
-        if not self.is_answering:
-            return False
-        try:
-            return self.request("GET", "/readyz").status_code == 200
-        except requests.exceptions.RequestException:
-            return False
 
     def wait_unready(self, detail):
         """Until it says that it is not ready, and why."""
@@ -273,7 +246,7 @@ class Cluster:
         return next(node["instance"] for node in self.leader().status()["nodes"] if node["id"] == name)
 
     def log_tails(self):
-        return "\n".join(f"--- {node.name}\n{node.log_tail(LOG_TAIL_CHARACTERS)}" for node in [*self, *self.strangers])
+        return "\n".join(f"--- {node.name}\n{node.log_tail()}" for node in [*self, *self.strangers])
 
     # --- Ending ---
 

@@ -7,8 +7,9 @@ import subprocess
 from types import SimpleNamespace
 
 import pytest
-from chaos.hosts import wait_until
 from processes import PATIENCE_S, PATIENT
+
+from tests.harness.waiting import wait_until
 
 # See deadly_function.c.
 OVERFLOW, ABORT, KILL, SPIN = (f"SELECT acosh({number})" for number in (1, 2, 3, 4))

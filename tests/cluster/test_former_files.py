@@ -6,8 +6,9 @@ import time
 
 import pytest
 
-from chaos.hosts import wait_until
 from processes import PATIENCE_S
+
+from tests.harness.waiting import wait_until
 
 CREATE = "CREATE TABLE t (id INTEGER PRIMARY KEY)"
 

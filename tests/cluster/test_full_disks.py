@@ -8,8 +8,9 @@ import time
 
 import pytest
 
-from chaos.hosts import wait_until
 from processes import PATIENCE_S, PATIENT
+
+from tests.harness.waiting import wait_until
 
 DISK_BYTES = 48 * 1024 * 1024
 ROW_BYTES = 100_000

@@ -7,8 +7,9 @@ import time
 
 import pytest
 import requests
-from chaos.hosts import wait_until
 from processes import PATIENCE_S
+
+from tests.harness.waiting import wait_until
 
 SILENCE_S = 4
 WAITING = 6

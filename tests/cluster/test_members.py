@@ -4,9 +4,10 @@ import base64
 import os
 
 import requests
-from chaos.hosts import wait_until
 from load import Load
 from processes import PATIENCE_S, PATIENT
+
+from tests.harness.waiting import wait_until
 
 ROW = "INSERT INTO item (writer) VALUES ('{}')"
 TABLE = "CREATE TABLE item (id INTEGER PRIMARY KEY, writer TEXT)"

@@ -3,8 +3,9 @@
 import shutil
 
 import pytest
-from chaos.hosts import wait_until
 from processes import PATIENCE_S
+
+from tests.harness.waiting import wait_until
 
 COUNT = "SELECT count(*) FROM item"
 

@@ -2,8 +2,9 @@
 
 import subprocess
 
-from chaos.hosts import wait_until
 from processes import BINARY, PATIENCE_S
+
+from tests.harness.waiting import wait_until
 
 
 def test_the_shell_goes_on_with_another_node(make_cluster):

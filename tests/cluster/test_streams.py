@@ -7,8 +7,9 @@ import os
 import time
 
 import requests
-from chaos.hosts import wait_until
 from processes import PATIENCE_S, PATIENT
+
+from tests.harness.waiting import wait_until
 
 NDJSON = {"Accept": "application/x-ndjson"}
 ENDLESS = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT i FROM n"

@@ -3,8 +3,9 @@
 import os
 import time
 
-from chaos.hosts import wait_until
 from processes import PATIENCE_S
+
+from tests.harness.waiting import wait_until
 
 TABLE = "CREATE TABLE item (id INTEGER PRIMARY KEY, writer TEXT)"
 ROW = "INSERT INTO item (writer) VALUES ('{}')"

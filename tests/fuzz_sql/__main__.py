@@ -13,13 +13,14 @@ import sys
 import tempfile
 import time
 
+from tests.harness.paths import BINARY, ROOT
+
 from . import comparison, engines, excuses, features, history
 from .cluster import TOPOLOGIES
 from .compared_episode import ComparedEpisode
 from .episode import Episode
 from .explain import explain
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
 ALL_TOPOLOGIES = (engines.TOPOLOGY, *TOPOLOGIES)
 # The topology of each episode in turn, and whether it is compared with plain SQLite. The others
 # have the SQL that cannot be compared, such as random(), and requests without SQL.
@@ -73,9 +74,7 @@ def parse_options(arguments=None):
         metavar="FILE",
         help="do the steps of an earlier failure again, and reduce them further",
     )
-    parser.add_argument(
-        "--binary", default=os.environ.get("QUORATE_BINARY", str(ROOT / "build/release/quorate"))
-    )
+    parser.add_argument("--binary", default=str(BINARY))
     parser.add_argument(
         "--folder",
         type=pathlib.Path,

@@ -7,7 +7,7 @@ import tempfile
 
 from tests.chaos.cluster import EMBEDDED_NODES
 from tests.chaos.cluster import Cluster as ProcessCluster
-from tests.chaos.hosts import wait_until
+from tests.harness.waiting import wait_until
 
 MEMORY = pathlib.Path("/dev/shm")  # where a flush costs nothing, and kill -9 loses nothing either
 TOPOLOGIES = ("embedded", "processes")

@@ -1,14 +1,14 @@
 """Two engines without a cluster: they stay equal, and it is noticed when they do not."""
 
-import os
-
 import pytest
+
+from tests.harness.paths import BINARY
 
 from .engines import Engines, EnginesEpisode, EnginesReplay
 from .features import PLAIN
 from .history import Request
 
-COMMAND = [os.environ.get("QUORATE_BINARY", "build/release/quorate")]
+COMMAND = [str(BINARY)]
 STEPS = [
     Request("/v1/transactions", {"statements": [{"sql": text}]})
     for text in ("CREATE TABLE t (a)", "INSERT INTO t VALUES (1)", "INSERT INTO nowhere VALUES (1)")

@@ -1,10 +1,9 @@
 """The fuzzer's reference has the server's version of SQLite, but none of its patches."""
 
-import pathlib
 import sqlite3
 import subprocess
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+from tests.harness.paths import ROOT
 
 
 def test_its_source_is_unaltered():

@@ -2,7 +2,7 @@
 
 import http.client
 
-from tests.chaos.hosts import wait_until
+from tests.harness.waiting import wait_until
 
 from .cluster import Finding
 from .files import compare_files

@@ -3,18 +3,20 @@
 import json
 import os
 import pathlib
-import signal
 import subprocess
 import sys
 
 import pytest
 import requests
 
-sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[1] / name) for name in ("api", ".")]
+sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[1] / name) for name in ("api", "..")]
 
-from chaos.hosts import wait_until  # noqa: E402
-from s3_server import BUCKET, KEY, SECRET, free_ports, s3_server  # noqa: E402
+from s3_server import BUCKET, KEY, SECRET, s3_server  # noqa: E402
 from test_recipes import ROOT, follow  # noqa: E402
+
+from tests.harness.ports import free_port  # noqa: E402
+from tests.harness.server import ServerProcess, answers_ready  # noqa: E402
+from tests.harness.waiting import wait_until  # noqa: E402
 
 IMAGE = os.environ["QUORATE_TEST_IMAGE"]
 PATIENCE_S = 120
@@ -36,11 +38,11 @@ class Container:
         self.data = directory / "data"
         self.data.mkdir()
         os.chown(self.data, int(self.settings["User"]), -1)
-        self.log_path = directory / "log"
-        self.address = f"127.0.0.1:{free_ports(1)[0]}"
+        self.address = f"127.0.0.1:{free_port()}"
         self.url = f"http://{self.address}"
         self.environment = {"QUORATE_LISTEN": self.address}
-        self.server = None
+        self.server = ServerProcess(directory / "log")
+        self.server.url = self.url
 
     def command(self, *words):
         variables = [f"--env={name}={value}" for name, value in self.environment.items()]
@@ -54,18 +56,8 @@ class Container:
 
     def serve(self, *flags):
         command = self.command(*self.settings["Entrypoint"], *self.settings["Cmd"], *flags)
-        with self.log_path.open("ab") as log:
-            # In a process group of its own, because buildah does not pass signals on.
-            self.server = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log,
-                                           start_new_session=True)
-        assert wait_until(lambda: self.server.poll() is not None or self.is_ready(), PATIENCE_S)
-        assert self.server.poll() is None, self.log_path.read_text()
-
-    def is_ready(self):
-        try:
-            return requests.get(self.url + "/readyz", timeout=PATIENCE_S).ok
-        except requests.ConnectionError:
-            return False
+        # In a process group of its own, because buildah does not pass signals on.
+        self.server.launch(command, start_new_session=True).wait_ready(PATIENCE_S)
 
     def post(self, path, body):
         response = requests.post(self.url + path, json=body, timeout=PATIENCE_S)
@@ -73,11 +65,8 @@ class Container:
         return response.json()
 
     def kill(self):
-        if self.server is not None:
-            os.killpg(self.server.pid, signal.SIGKILL)
-            self.server.wait()
-            assert wait_until(lambda: not self.is_ready(), PATIENCE_S)
-            self.server = None
+        self.server.kill()
+        assert wait_until(lambda: not answers_ready(self.url), PATIENCE_S)
 
 
 @pytest.fixture

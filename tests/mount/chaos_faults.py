@@ -37,7 +37,7 @@ def processes_for(fault, cluster, host, rng):
         return [node.process.pid for node in cluster.others(cluster.leader())]
     if fault.endswith("client"):
         return [rng.choice(list(host.clients)).pid] if host.clients else []
-    if not host.mount.is_running():
+    if not host.mount.is_running:
         return []
     return host.mount.helpers() if fault.endswith("helper") else [host.mount.process.pid]
 

@@ -30,10 +30,10 @@ class MountHost:
         self.expected_codes = set()
 
     def is_serving(self):
-        return self.mount.is_running() and self.mount.is_mounted()
+        return self.mount.is_running and self.mount.is_mounted()
 
     def keep_mount_running(self):
-        if self.mount.is_running():
+        if self.mount.is_running:
             # Only a lease that ends makes a mount give up once it serves.
             if self.mode != "exclusive" and self.mount.is_mounted():
                 self.expected_codes.discard(1)

@@ -2,40 +2,33 @@
 open its files, and each wait for them has a limit."""
 
 import json
-import os
 import pathlib
 import select
-import signal
 import subprocess
 import sys
 
 import requests
 
 TESTS = pathlib.Path(__file__).resolve().parents[1]
-sys.path[:0] = [str(TESTS / "cluster"), str(TESTS)]
+sys.path[:0] = [str(TESTS / "cluster"), str(TESTS), str(TESTS.parent)]
 
 from chaos.networks import NamespaceNetwork  # noqa: E402, F401
 from processes import BINARY, PATIENCE_S, Cluster, wait_until  # noqa: E402, F401  (found only now, and passed on)
 
+from tests.harness.commands import LEASH, environment, run  # noqa: E402
+from tests.harness.process import Process  # noqa: E402
+
 PYTHON_CONNECTION = [sys.executable, "-c", pathlib.Path(__file__).with_name("connection.py").read_text()]
 # Makes a program use the SQLite that Quorate is built with, instead of the system's.
 WITH_OWN_SQLITE = ["env", f"LD_LIBRARY_PATH={BINARY.parent / 'sqlite'}"]
-LEASH = ["setpriv", "--pdeathsig", "KILL"]
 
 
 def urls_of(cluster):
     return ",".join(node.url for node in cluster)
 
 
-def environment(**more):
-    return {**{name: value for name, value in os.environ.items() if not name.startswith("QUORATE_")}, **more}
-
-
 def quorate(cluster, *words, check=True, **variables):
-    done = subprocess.run([BINARY, *map(str, words)], env=environment(QUORATE_URL=urls_of(cluster), **variables),
-                          capture_output=True, text=True, timeout=PATIENCE_S, stdin=subprocess.DEVNULL)
-    assert not check or done.returncode == 0, done.stderr
-    return done
+    return run(BINARY, *words, status=0 if check else None, env=environment(QUORATE_URL=urls_of(cluster), **variables))
 
 
 def post(cluster, database, path, body=None, **options):
@@ -74,38 +67,24 @@ def is_alive(pid):
         return False
 
 
-class Mount:
+class Mount(Process):
     def __init__(self, urls, folder, name, *flags, cache=None, prefix=(), **variables):
+        super().__init__(pathlib.Path(folder) / f"{name}.log", environment=environment(**variables))
         self.path = pathlib.Path(folder) / name
         self.cache = cache or pathlib.Path(folder) / f"{name}.cache"
-        self.log_path = pathlib.Path(folder) / f"{name}.log"
         self.command = [*prefix, *LEASH, BINARY, "mount", self.path, "--url", urls, "--cache", self.cache, *flags]
-        self.variables = variables
-        self.process = None
 
     def __truediv__(self, name):
         return self.path / name
 
     def start(self, waits=True):
-        with open(self.log_path, "ab") as log:
-            self.process = subprocess.Popen(list(map(str, self.command)), stdin=subprocess.DEVNULL, stdout=log,
-                                            stderr=log, env=environment(**self.variables))
+        self.launch(self.command)
         if waits:
-            wait_until(lambda: self.is_mounted() or not self.is_running(), PATIENCE_S)
-            assert self.is_mounted(), self.log()
+            self.wait_for(self.is_mounted, what="the mount")
         return self
-
-    def is_running(self):
-        return self.process is not None and self.process.poll() is None
 
     def is_mounted(self):
         return f" {self.path} " in pathlib.Path("/proc/self/mountinfo").read_text()
-
-    def log(self):
-        return self.log_path.read_text(errors="replace")
-
-    def wait_log(self, text):
-        assert wait_until(lambda: text in self.log(), PATIENCE_S), self.log()
 
     def helpers(self):
         def is_helper(pid):
@@ -116,20 +95,13 @@ class Mount:
         return [pid for pid in children_of(self.process.pid) if is_helper(pid)]
 
     def kill(self):
-        self.process.kill()
-        self.process.wait(PATIENCE_S)
+        super().kill()
         assert wait_until(lambda: not self.is_mounted(), PATIENCE_S), "the directory stays mounted"
 
-    def stop(self):
-        self.process.terminate()
-        return self.process.wait(PATIENCE_S)
-
     def close(self):
-        if self.is_running():
-            self.process.send_signal(signal.SIGKILL)
-            self.process.wait(PATIENCE_S)
+        super().kill()
         if not wait_until(lambda: not self.is_mounted(), 2):
-            subprocess.run(["umount", "-f", "-l", self.path], check=False, timeout=PATIENCE_S)
+            run("umount", "-f", "-l", self.path, status=None)
 
 
 class SqliteError(Exception):

@@ -65,7 +65,7 @@ def test_such_a_writer_in_another_container_is_held(name, mount, connect):
     host.wait_log("held in its COMMIT")
     with pytest.raises(subprocess.TimeoutExpired):
         writer.wait(1)
-    assert host.is_running()
+    assert host.is_running
     writer.kill()
     host.close()
     assert writer.communicate(timeout=PATIENCE_S)[0] == ""

@@ -34,8 +34,8 @@ class Writer:
     def wait_for_commits(self, host, count=3):
         """Returns a line about its progress."""
         wanted = len(self._commits()) + count
-        assert wait_until(lambda: len(self._commits()) >= wanted or not host.is_running(), PATIENCE_S), host.log()
-        assert host.is_running(), host.log()
+        assert wait_until(lambda: len(self._commits()) >= wanted or not host.is_running, PATIENCE_S), host.log()
+        assert host.is_running, host.log()
         commits = self._commits()
         slowest = max(float(seconds) for _, _, seconds in commits)
         return f"The writer (pid {commits[-1][1]}) runs: {len(commits)} commits, the slowest took {slowest:.2f} s"

@@ -2,17 +2,18 @@
 process with its own root directory, network namespace and user. Needs root."""
 
 import json
-import os
 import pathlib
 import re
 import subprocess
 import sys
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-BINARY = pathlib.Path(os.environ.get("QUORATE_BINARY", ROOT / "build/release/quorate")).absolute()
-sys.path.insert(0, str(ROOT / "tests"))
+sys.path[:0] = map(str, pathlib.Path(__file__).resolve().parents[1:3])
 
 from chaos.networks import NamespaceNetwork, run  # noqa: E402  (found only now)
+
+from tests.harness.commands import LEASH  # noqa: E402
+from tests.harness.paths import BINARY, ROOT  # noqa: E402
+from tests.harness.process import Process  # noqa: E402
 
 USER = 10001  # of the image
 COMMAND_TIMEOUT_S = 30
@@ -48,11 +49,12 @@ def image():
             "environment": dict(item.split("=", 1) for item in value("ENV").split())}
 
 
-class Container:
+class Container(Process):
     """`mounts` names the directory or file for each path, and `propagation` the paths that are "shared" or "slave".
     `names` are those by which the network knows it. The containers of a `pod` have one address."""
 
     def __init__(self, names, command, environment, mounts, user=USER, propagation=None, pod=None):
+        super().__init__(log_path=None)  # prepare() names it
         self.name = names[0]
         self.host = pod or self.name
         self.propagation = propagation or {}
@@ -61,7 +63,6 @@ class Container:
         self.environment = {**image()["environment"], **environment, "PATH": "/opt:/usr/sbin:/usr/bin"}
         self.mounts = mounts
         self.user = user
-        self.process = None
 
     def prepare(self, folder, network, hosts):
         """Makes its root directory."""
@@ -90,12 +91,11 @@ class Container:
                 "unshare", "--mount", "--propagation", "unchanged",
                 "sh", "-c", ENTER, "sh", str(self.root), str(BINARY), *mounts, "--",
                 f"--userspec={self.user}:{self.user}", ".", "/usr/bin/env", "-i", *variables,
-                "setpriv", "--pdeathsig", "KILL", "--no-new-privs", *command]
+                *LEASH, "--no-new-privs", *command]
 
     def start(self):
-        with self.log_path.open("ab") as log:
-            self.process = subprocess.Popen(self._enter(self.command, {}), stdin=subprocess.DEVNULL,
-                                            stdout=log, stderr=log)
+        # `environment` is the container's. The programs that enter it need this machine's PATH.
+        self.launch(self._enter(self.command, {}), env=None)
 
     def run(self, *command, **environment):
         """Runs a command beside it; returns its output, or None if it fails."""
@@ -113,9 +113,6 @@ class Container:
         for hosts in self.root.parent.glob("*/etc/hosts"):
             hosts.write_text(hosts.read_text(encoding="utf-8").replace(f"{former} ", f"{address} "), encoding="utf-8")
 
-    def log(self):
-        return self.log_path.read_text(encoding="utf-8", errors="replace")
-
 
 class Containers:
     """Joins them in one network. Close it in any case."""
@@ -132,7 +129,5 @@ class Containers:
 
     def close(self):
         for container in self.all.values():
-            if container.process is not None:
-                container.process.kill()
-                container.process.wait()
+            container.kill()
         self.network.close()

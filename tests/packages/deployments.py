@@ -7,7 +7,8 @@ import subprocess
 import yaml
 
 from containers import BINARY, ROOT, image
-from chaos.hosts import wait_until
+
+from tests.harness.waiting import wait_until
 
 PATIENCE_S = 60
 STOP_S = 40
@@ -88,11 +89,11 @@ def create_login(guide, node, **environment):
 
 
 def stop(containers):
-    running = [container for container in containers.values() if container.process.poll() is None]
+    running = [container for container in containers.values() if container.is_running]
     for container in running:
-        container.process.terminate()
+        container.begin_to_terminate()
     for container in running:
-        assert container.process.wait(STOP_S) == 0, container.log()
+        assert container.wait_ended(STOP_S) == 0, container.log()
 
 
 def logs(containers):

@@ -7,7 +7,8 @@ import pytest
 from containers import image
 from deployments import PATIENCE_S, cluster_secret, follow_docker, printed_token, stop
 from descriptions import compose, kubernetes
-from chaos.hosts import wait_until
+
+from tests.harness.waiting import wait_until
 
 VOTERS = 3
 

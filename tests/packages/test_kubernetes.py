@@ -17,10 +17,11 @@ import requests
 from containers import BINARY, ROOT
 from deployments import PATIENCE_S, cluster_secret, commands_in, logs, stop
 from descriptions import kubernetes, kubernetes_objects, node_environment
-from chaos.hosts import wait_until
 
 sys.path.append(str(ROOT / "tests/api"))
 from s3_server import BUCKET, KEY, SECRET, s3_server
+
+from tests.harness.waiting import wait_until
 
 GUIDE = "operating/kubernetes.md"
 OBJECTS = kubernetes_objects()

@@ -12,7 +12,8 @@ import pytest
 from containers import ROOT, run
 from deployments import PATIENCE_S, cluster_secret, create_login, follow_docker, follow_kubectl, printed_token, stop
 from descriptions import compose, kubernetes, mount_pods
-from chaos.hosts import wait_until
+
+from tests.harness.waiting import wait_until
 
 GUIDE = "operating/mount-deploy.md"
 

@@ -92,7 +92,7 @@ def test_through_a_link_the_archive_is_an_ordinary_process_without_the_hosts_lib
     link.symlink_to(installed)
     with serving([link], tmp_path) as server:
         run(sys.executable, ROOT / "tests/packages/tour.py", server.url, cwd=tmp_path)
-        process = pathlib.Path(f"/proc/{server.pid}")
+        process = pathlib.Path(f"/proc/{server.process.pid}")
         assert (process / "comm").read_text() == "quorate\n"
         assert (process / "cmdline").read_text().split("\0")[:2] == [str(link), "serve"]
         # This is how it starts its helpers.

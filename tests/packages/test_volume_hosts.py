@@ -5,7 +5,8 @@ import yaml
 from containers import ROOT
 from deployments import PATIENCE_S, cluster_secret, create_login, follow_docker, follow_kubectl, printed_token, stop
 from descriptions import compose, kubernetes, pod_container, pod_volumes
-from chaos.hosts import wait_until
+
+from tests.harness.waiting import wait_until
 
 GUIDE = "operating/volumes.md"
 

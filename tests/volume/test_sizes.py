@@ -27,7 +27,7 @@ def peak_mib(host: Host) -> int:
 
 
 def has_fetched(host: Host) -> bool:
-    assert host.is_running(), host.log()
+    assert host.is_running, host.log()
     return "The volume's owner is on" in host.log() or host.is_owner()
 
 

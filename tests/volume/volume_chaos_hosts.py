@@ -50,7 +50,7 @@ class SupervisedHost(Host):
         return self.process.returncode in self.expected_codes
 
     def supervise(self):
-        if self.is_running():
+        if self.is_running:
             return
         if self.process is not None and not self.has_ended_as_expected():
             self.violations.append(f"{self.name} has ended with {self.process.returncode}: {self.log()[-300:]}")

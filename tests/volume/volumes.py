@@ -63,41 +63,30 @@ class Host(Mount):
             self.command += ["--lease-ms", lease_ms]
         if command:
             self.command += ["--", *(str(word).replace("{dir}", str(self.path)) for word in command)]
-        self.log_begins = 0
 
     def start(self, waits=True):
         """Waits until it owns the volume."""
-        self.log_begins = self.log_path.stat().st_size if self.log_path.exists() else 0
         super().start(waits=False)
         return self.wait_owner() if waits else self
 
-    def log(self):
-        """Since the last start, with the output of its command."""
-        return self.log_path.read_bytes()[self.log_begins:].decode(errors="replace")
+    # With the output of its command.
+    log = Mount.log_since_start
 
     def is_owner(self):
         log = self.log()
-        return self.is_running() and log.rfind(MOUNTED) > log.rfind(STANDING_BY) and self.is_mounted()
+        return self.is_running and log.rfind(MOUNTED) > log.rfind(STANDING_BY) and self.is_mounted()
 
     def is_standby(self):
         log = self.log()
-        return self.is_running() and log.rfind(STANDING_BY) > log.rfind(MOUNTED)
-
-    def wait_for(self, condition):
-        """Fails at once if the host ends."""
-        wait_until(lambda: condition() or not self.is_running(), PATIENCE_S)
-        assert condition(), self.log()
-        return self
+        return self.is_running and log.rfind(STANDING_BY) > log.rfind(MOUNTED)
 
     def wait_owner(self):
-        return self.wait_for(self.is_owner)
+        self.wait_for(self.is_owner, what="the volume")
+        return self
 
     def wait_standby(self):
-        return self.wait_for(self.is_standby)
-
-    def wait_ended(self):
-        """Returns its exit code."""
-        return self.process.wait(PATIENCE_S)
+        self.wait_for(self.is_standby, what="a standby")
+        return self
 
     def run(self, *command, check=True, timeout_s=PATIENCE_S, **variables):
         """Runs a program in its directory, and returns a CompletedProcess."""
@@ -123,7 +112,7 @@ class Host(Mount):
         return self.run(sys.executable, "-c", source, *arguments, **options).stdout
 
     def processes(self):
-        return [self.process.pid, *descendants_of(self.process.pid)] if self.is_running() else []
+        return [self.process.pid, *descendants_of(self.process.pid)] if self.is_running else []
 
     def kill(self):
         """Kills `quorate run` alone. Its command must end with it, and an owner leaves a dead mount."""
