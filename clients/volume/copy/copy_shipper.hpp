@@ -4,10 +4,10 @@
 #pragma once
 
 #include <functional>
-#include <mutex>
 #include <optional>
 
 #include "clients/volume/sync/shipper.hpp"
+#include "core/util/checked_mutex.hpp"
 
 namespace quorate::volume {
 
@@ -16,35 +16,35 @@ class CopyShipper {
   CopyShipper(VolumeTree& tree, VolumeLink& link, MountId mount) {
     auto made = create_shipper(
         tree, link, {.mount = mount, .on_failure = std::bind_front(&CopyShipper::stop, this)});
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     shipper_ = std::move(made);
     running_ = shipper_.get();
     if (failure_) running_->release();
   }
   ~CopyShipper() {
-    const std::lock_guard lock(mutex_);
+    const MutexLock lock(mutex_);
     running_ = nullptr;
   }
 
   Shipper* operator->() const { return shipper_.get(); }
 
   // Returns the shipper's failure if there is one, since that explains any other.
-  std::unexpected<Error> cause(const Error& other = {.message = "The copy has stopped."}) {
-    const std::lock_guard lock(mutex_);
+  std::unexpected<Error> cause(const Error& other = {.message = "The copy has stopped."})
+      EXCLUDES(mutex_) {
+    const MutexLock lock(mutex_);
     return fail(failure_.value_or(other));
   }
 
  private:
-  void stop(const ShippingFailure& failure) {
-    const std::lock_guard lock(mutex_);
+  void stop(const ShippingFailure& failure) EXCLUDES(mutex_) {
+    const MutexLock lock(mutex_);
     failure_ = failure.error;
     if (running_ != nullptr) running_->release();
   }
 
-  // Guards the next two.
-  std::mutex mutex_;
-  std::optional<Error> failure_;
-  Shipper* running_ = nullptr;
+  Mutex mutex_;
+  std::optional<Error> failure_ GUARDED_BY(mutex_);
+  Shipper* running_ GUARDED_BY(mutex_) = nullptr;
   std::unique_ptr<Shipper> shipper_;
 };
 

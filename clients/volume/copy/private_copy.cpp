@@ -20,7 +20,7 @@ Result<VolumeState> PrivateCopy::fetch(const VolumeCache& cache) {
   FollowerProgress fetched;
   for (Result<bool> is_exact = false; !*is_exact;) {
     is_exact = follower->advance();
-    if (failure_) return fail(*failure_);
+    if (const std::optional<Error> failed = failure()) return fail(*failed);
     if (!is_exact) return fail(is_exact);
     const std::uint64_t before = std::exchange(fetched, follower->progress()).fetched_bytes;
     progress.add_bytes(std::max(before, fetched.fetched_bytes) - before);
@@ -28,14 +28,17 @@ Result<VolumeState> PrivateCopy::fetch(const VolumeCache& cache) {
       return fail(ErrorCode::precondition_failed, "The volume's import is not complete.");
   }
   if (auto complete = paths_.check_complete(); !complete) return fail(complete);
-  state_ = fetched.state;
+  {
+    const MutexLock lock(mutex_);
+    state_ = fetched.state;
+  }
   tree_ = follower->into_tree({.user = ::geteuid(), .group = ::getegid()});
   shipper_.emplace(*tree_, *this, kOwnerOfCopy);
   return fetched.state;
 }
 
 Result<VolumeReply> PrivateCopy::try_query(const VolumeQuery& query) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (state_ && std::holds_alternative<StateQuery>(query.subject))
     return VolumeReply{.state = *state_};
   // The tree asks for a damaged block, which may have changed in the cluster. This error is final.
@@ -51,10 +54,15 @@ Result<VolumeReply> PrivateCopy::try_query(const VolumeQuery& query) {
 }
 
 Result<StepOutcome> PrivateCopy::try_step(const VolumeStep& step) {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (const auto* const commit = std::get_if<CommitStep>(&step.action))
     state_->version = std::max(state_->version, commit->version_after());
   return StepOutcome{.state = *state_};
+}
+
+std::optional<Error> PrivateCopy::failure() {
+  const MutexLock lock(mutex_);
+  return failure_;
 }
 
 }  // namespace quorate::volume

@@ -69,7 +69,7 @@ Result<void> LocalApplication::start(VolumeTree& tree, Shipper& shipper, Respons
   if (!options_.relay.ports.empty()) {
     Result<std::unique_ptr<ResponseRelay>> relay = start_relay(options_.relay, gate);
     if (!relay) return fail(relay);
-    const std::lock_guard lock(relay_mutex_);
+    const MutexLock lock(relay_mutex_);
     relay_ = std::move(*relay);
   }
   calls_.emplace(tree, shipper, options_.calls_wait);
@@ -96,7 +96,7 @@ Result<std::optional<int>> LocalApplication::poll() {
 }
 
 void LocalApplication::note_commit() {
-  const std::lock_guard lock(relay_mutex_);
+  const MutexLock lock(relay_mutex_);
   if (relay_ != nullptr) relay_->wake();
 }
 
@@ -112,12 +112,13 @@ Result<void> LocalApplication::write_back() {
 }
 
 bool LocalApplication::has_responses() {
+  const MutexLock lock(relay_mutex_);
   return relay_ != nullptr && relay_->has_responses();
 }
 
 void LocalApplication::close() {
   {
-    const std::lock_guard lock(relay_mutex_);
+    const MutexLock lock(relay_mutex_);
     relay_.reset();
   }
   command_.wait(kMaxKeeperExitTime);

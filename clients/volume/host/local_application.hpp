@@ -4,13 +4,12 @@
 // Threads: the main thread. It lives as long as the process.
 #pragma once
 
-#include <mutex>
-
 #include "clients/fuse/leased_command.hpp"
 #include "clients/volume/host/host_options.hpp"
 #include "clients/volume/host/hosted_application.hpp"
 #include "clients/volume/kernel/volume_mount.hpp"
 #include "common/process/service_manager.hpp"
+#include "core/util/checked_mutex.hpp"
 
 namespace quorate::volume {
 
@@ -22,15 +21,16 @@ class LocalApplication final : public HostedApplication {
   bool poll_stop_request() override;
   void announce(const std::string& status) override;
   Result<void> start(VolumeTree& tree, Shipper& shipper, ResponseGate gate,
-                     std::function<std::chrono::milliseconds()> time_left) override;
+                     std::function<std::chrono::milliseconds()> time_left) override
+      EXCLUDES(relay_mutex_);
   Result<std::optional<int>> poll() override;
-  void note_commit() override;
+  void note_commit() override EXCLUDES(relay_mutex_);
   void terminate() override;
   void kill() override { command_.kill(); }
   bool is_gone() override { return command_.is_gone(); }
   Result<void> write_back() override;
-  bool has_responses() override;
-  void close() override;
+  bool has_responses() override EXCLUDES(relay_mutex_);
+  void close() override EXCLUDES(relay_mutex_);
   // Without a command, the mount stays. Once it is dead, it keeps applications from continuing in
   // the directory beneath.
   void unmount() override;
@@ -47,9 +47,8 @@ class LocalApplication final : public HostedApplication {
   child::LeasedCommand command_{signals_};
   std::optional<VolumeCalls> calls_;
   VolumeMount mount_;
-  // Guards changes of the pointer, and its use by other threads.
-  std::mutex relay_mutex_;
-  std::unique_ptr<ResponseRelay> relay_;
+  Mutex relay_mutex_;
+  std::unique_ptr<ResponseRelay> relay_ GUARDED_BY(relay_mutex_);
   std::string status_ = "Starting.";
   SteadyTime next_report_;
   bool is_mounted_ = false;

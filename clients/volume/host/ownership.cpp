@@ -161,12 +161,12 @@ Result<void> Ownership::run_beside(SteadyTime deadline, const std::function<Resu
 
 void Ownership::note_failure(const ShippingFailure& failure) {
   permit_.revoke();
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   failure_ = failure;
 }
 
 std::optional<ShippingFailure> Ownership::failure() const {
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   return failure_;
 }
 

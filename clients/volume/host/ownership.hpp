@@ -5,9 +5,9 @@
 #pragma once
 
 #include <memory>
-#include <mutex>
 
 #include "clients/volume/host/host_parts.hpp"
+#include "core/util/checked_mutex.hpp"
 
 namespace quorate::volume {
 
@@ -39,16 +39,15 @@ class Ownership {
   // Runs work that may wait for the cluster. If it gives up, it abandons the volume.
   Result<void> run_beside(SteadyTime deadline, const std::function<Result<void>()>& work);
 
-  void note_failure(const ShippingFailure& failure);
-  std::optional<ShippingFailure> failure() const;
+  void note_failure(const ShippingFailure& failure) EXCLUDES(mutex_);
+  std::optional<ShippingFailure> failure() const EXCLUDES(mutex_);
 
   const HostParts host_;
   RunPermit permit_;
   // Set while a stop is requested and the permit has lapsed.
   std::optional<SteadyTime> give_up_at_;
-  mutable std::mutex mutex_;
-  // Guarded by the mutex.
-  std::optional<ShippingFailure> failure_;
+  mutable Mutex mutex_;
+  std::optional<ShippingFailure> failure_ GUARDED_BY(mutex_);
   const std::unique_ptr<VolumeTree> tree_;
   const std::unique_ptr<Shipper> shipper_;
 };

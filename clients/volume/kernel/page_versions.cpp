@@ -12,23 +12,23 @@ constexpr std::size_t kMaxHintedPages = 16'384;
 }  // namespace
 
 bool PageVersions::follows(InodeId wal) {
-  const std::scoped_lock lock(mutex_);
+  const MutexLock lock(mutex_);
   return wals_.contains(wal);
 }
 
 void PageVersions::follow(InodeId wal, WalLayout layout, InodeId database) {
-  const std::scoped_lock lock(mutex_);
+  const MutexLock lock(mutex_);
   wals_[wal] = {.inode = wal, .database = database, .layout = layout};
   wal_of_database_[database] = wal;
 }
 
 void PageVersions::forget(InodeId wal) {
-  const std::scoped_lock lock(mutex_);
+  const MutexLock lock(mutex_);
   if (const auto followed = wals_.extract(wal)) wal_of_database_.erase(followed.mapped().database);
 }
 
 WriteHints PageVersions::hints_for(InodeId inode, const WalWrite& write) {
-  const std::scoped_lock lock(mutex_);
+  const MutexLock lock(mutex_);
   if (const auto wal = wals_.find(inode); wal != wals_.end())
     return wal->second.hints_for_frames(write);
   const auto wal = wal_of_database_.find(inode);

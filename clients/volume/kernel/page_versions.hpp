@@ -5,23 +5,23 @@
 #pragma once
 
 #include <map>
-#include <mutex>
 #include <unordered_map>
 
 #include "clients/volume/tree/tree_calls.hpp"
+#include "core/util/checked_mutex.hpp"
 #include "engines/sqlite/pages/wal_layout.hpp"
 
 namespace quorate::volume {
 
 class PageVersions {
  public:
-  bool follows(InodeId wal);
-  void follow(InodeId wal, WalLayout layout, InodeId database);
+  bool follows(InodeId wal) EXCLUDES(mutex_);
+  void follow(InodeId wal, WalLayout layout, InodeId database) EXCLUDES(mutex_);
   // For a WAL that restarts or is closed.
-  void forget(InodeId wal);
+  void forget(InodeId wal) EXCLUDES(mutex_);
 
   // Call it before each write. Only a WAL that it follows and its database get hints.
-  WriteHints hints_for(InodeId inode, const WalWrite& write);
+  WriteHints hints_for(InodeId inode, const WalWrite& write) EXCLUDES(mutex_);
 
  private:
   struct FollowedWal {
@@ -37,10 +37,9 @@ class PageVersions {
     std::unordered_map<std::uint64_t, FilePosition> earlier = {};
   };
 
-  // Guards all below.
-  std::mutex mutex_;
-  std::map<InodeId, FollowedWal> wals_;
-  std::map<InodeId, InodeId> wal_of_database_;
+  Mutex mutex_;
+  std::map<InodeId, FollowedWal> wals_ GUARDED_BY(mutex_);
+  std::map<InodeId, InodeId> wal_of_database_ GUARDED_BY(mutex_);
 };
 
 }  // namespace quorate::volume

@@ -17,26 +17,26 @@ ssize_t RequestTurns::read(int device, void* bytes, std::size_t size) {
 }
 
 void RequestTurns::begin_reading(bool has_served) {
-  Lock lock(mutex_);
+  const MutexLock lock(mutex_);
   if (has_served) --serving_;
-  if (is_reading_ || !has_served) wait_for_turn(lock);
+  if (is_reading_ || !has_served) wait_for_turn();
   is_reading_ = true;
 }
 
 // It looks at intervals, since waking it for each request would cost what the turns save.
-void RequestTurns::wait_for_turn(Lock& lock) {
+void RequestTurns::wait_for_turn() {
   int cancellation = 0;
   ::pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, &cancellation);
-  lock.unlock();
-  const Lock watching(watcher_);
-  lock.lock();
+  mutex_.unlock();
+  const MutexLock watching(watcher_);
+  mutex_.lock();
   while (true) {
     const SteadyTime due = busy_since_ + kPatience;
     if (SteadyTime::clock::now() < due) {
-      wakeup_.wait_until(lock, due);
+      wakeup_.wait_until(mutex_, due);
     } else if (is_reading_) {
       is_watcher_asleep_ = true;
-      wakeup_.wait(lock, [this] { return !is_watcher_asleep_; });
+      while (is_watcher_asleep_) wakeup_.wait(mutex_);
     } else {
       break;
     }
@@ -45,14 +45,14 @@ void RequestTurns::wait_for_turn(Lock& lock) {
 }
 
 void RequestTurns::end_reading() {
-  const Lock lock(mutex_);
+  const MutexLock lock(mutex_);
   is_reading_ = false;
   if (serving_++ == 0) busy_since_ = SteadyTime::clock::now();
   if (std::exchange(is_watcher_asleep_, false)) wakeup_.notify_one();
 }
 
 void RequestTurns::end_serving() {
-  const Lock lock(mutex_);
+  const MutexLock lock(mutex_);
   --serving_;
 }
 

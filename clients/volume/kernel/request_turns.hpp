@@ -6,11 +6,10 @@
 
 #include <sys/types.h>
 
-#include <condition_variable>
 #include <memory>
-#include <mutex>
 
 #include "clients/volume/kernel/request_poller.hpp"
+#include "core/util/checked_mutex.hpp"
 #include "core/util/waiting.hpp"
 
 namespace quorate::volume {
@@ -22,7 +21,6 @@ class RequestTurns {
   ssize_t read(int device, void* bytes, std::size_t size);
 
  private:
-  using Lock = std::unique_lock<std::mutex>;
   // Calls a member when it ends. libfuse ends spare threads, and cancels all at last.
   template <void (RequestTurns::*End)()>
   struct Ending {
@@ -32,25 +30,24 @@ class RequestTurns {
   // How long a request may keep the next one waiting.
   static constexpr std::chrono::milliseconds kPatience{1};
 
-  void begin_reading(bool has_served);
-  void wait_for_turn(Lock& lock);
-  void end_reading();
-  void end_serving();
+  void begin_reading(bool has_served) EXCLUDES(mutex_);
+  void wait_for_turn() REQUIRES(mutex_);
+  void end_reading() EXCLUDES(mutex_);
+  void end_serving() EXCLUDES(mutex_);
 
   // Used by the thread whose turn it is.
   RequestPoller poller_;
 
-  // Held by the one waiting thread that watches the time.
-  std::mutex watcher_;
+  // Held by the one waiting thread that watches the time. It is locked before `mutex_`.
+  Mutex watcher_;
 
-  // Guards all below.
-  std::mutex mutex_;
-  std::condition_variable wakeup_;
-  bool is_watcher_asleep_ = false;
-  bool is_reading_ = false;
-  std::size_t serving_ = 0;
+  Mutex mutex_;
+  ConditionVariable wakeup_;
+  bool is_watcher_asleep_ GUARDED_BY(mutex_) = false;
+  bool is_reading_ GUARDED_BY(mutex_) = false;
+  std::size_t serving_ GUARDED_BY(mutex_) = 0;
   // When `serving_` last rose from 0.
-  SteadyTime busy_since_;
+  SteadyTime busy_since_ GUARDED_BY(mutex_);
 };
 
 }  // namespace quorate::volume

@@ -2,11 +2,8 @@
 
 #include <fcntl.h>
 
-#include <atomic>
 #include <tuple>
 
-#include "clients/volume/kernel/blank_commits.hpp"
-#include "clients/volume/kernel/commit_frames.hpp"
 #include "clients/volume/kernel/rollback_journal.hpp"
 #include "core/volumes/volume_rules.hpp"
 #include "engines/sqlite/pages/page_layout.hpp"
@@ -38,41 +35,22 @@ bool may_name_super_journal(VolumeTree& tree, InodeId journal) {
 
 }  // namespace
 
-struct SqliteCommits::WatchedFile {
-  explicit WatchedFile(InodeId id) : inode(id) {}
-
-  const InodeId inode;
-  // Guarded by SqliteCommits::mutex_.
-  std::size_t uses = 0;
-  std::atomic<std::size_t> reading_uses = 0;
-
-  // Guards the rest. No thread holds those of two files.
-  std::mutex mutex;
-  // The first kHeaderBytes, if they were read since their last change.
-  std::optional<std::string> header;
-  // A write has left a journal's header without the magic. The copy of a live one never has that.
-  bool has_begun_journal = false;
-  CommitFrames commit_frames;
-  BlankCommits blank_commits;
-};
-
 SqliteCommits::Use SqliteCommits::open(InodeId inode, int flags) {
   if ((flags & O_ACCMODE) == O_RDONLY) return {};
   const bool reads = (flags & O_ACCMODE) == O_RDWR;
-  const std::lock_guard lock(mutex_);
-  std::shared_ptr<WatchedFile>& file = files_[inode];
-  if (!file) file = std::make_shared<WatchedFile>(inode);
-  ++file->uses;
-  if (reads) ++file->reading_uses;
-  return {.file = file.get(), .number = ++last_use_, .reads_and_writes = reads};
+  const MutexLock lock(mutex_);
+  OpenFile& file = files_[inode];
+  if (file.uses++ == 0) file.watched = std::make_shared<WatchedFile>(inode);
+  if (reads) ++file.watched->reading_uses;
+  return {.file = file.watched.get(), .number = ++last_use_, .reads_and_writes = reads};
 }
 
 void SqliteCommits::close(const Use& use) {
   if (use.file == nullptr) return;
   const InodeId inode = use.file->inode;
-  const std::lock_guard lock(mutex_);
+  const MutexLock lock(mutex_);
   if (use.reads_and_writes) --use.file->reading_uses;
-  if (--use.file->uses > 0) return;
+  if (--files_.at(inode).uses > 0) return;
   files_.erase(inode);
   versions_.forget(inode);
 }
@@ -81,7 +59,7 @@ OrErrno<SqliteCommits::Written> SqliteCommits::write(const Use& use, std::uint64
                                                      std::string_view bytes) {
   if (use.file == nullptr) return std::unexpected(EBADF);
   WatchedFile& file = *use.file;
-  std::unique_lock lock(file.mutex);
+  MutexLock lock(file.mutex);
   const OrErrno<std::string> former = header_of(file);
   if (!former) return std::unexpected(former.error());
   const OrErrno<std::size_t> size = store(file, *former, {.at = offset, .bytes = bytes});
@@ -95,7 +73,7 @@ OrErrno<SqliteCommits::Written> SqliteCommits::write(const Use& use, std::uint64
   Written written{.bytes = *size};
   if (const auto wal =
           WalFile::parse(*header, std::bind_front(&VolumeTree::read, &tree_, file.inode))) {
-    const OrErrno<bool> may_commit = may_commit_wal(use, *wal, stored);
+    const OrErrno<bool> may_commit = may_commit_wal(file, use, *wal, stored);
     if (!may_commit) return std::unexpected(may_commit.error());
     written.may_commit = *may_commit && obeys(VolumeRule::wait_at_commit_frame);
   } else if (name.name.ends_with(kWalSuffix)) {
@@ -117,18 +95,17 @@ OrErrno<SqliteCommits::Written> SqliteCommits::write(const Use& use, std::uint64
 void SqliteCommits::note_change(InodeId inode) {
   const std::shared_ptr<WatchedFile> file = find(inode);
   if (!file) return;
-  const std::lock_guard lock(file->mutex);
+  const MutexLock lock(file->mutex);
   file->header.reset();
 }
 
-std::shared_ptr<SqliteCommits::WatchedFile> SqliteCommits::find(InodeId inode) {
-  const std::lock_guard lock(mutex_);
+std::shared_ptr<WatchedFile> SqliteCommits::find(InodeId inode) {
+  const MutexLock lock(mutex_);
   const auto found = files_.find(inode);
-  return found == files_.end() ? nullptr : found->second;
+  return found == files_.end() ? nullptr : found->second.watched;
 }
 
-std::shared_ptr<SqliteCommits::WatchedFile> SqliteCommits::find_in_use(InodeId directory,
-                                                                       std::string_view name) {
+std::shared_ptr<WatchedFile> SqliteCommits::find_in_use(InodeId directory, std::string_view name) {
   const OrErrno<struct stat> status = tree_.find(directory, name);
   if (!status || tree_.is_local(status->st_ino) || !is_in_use(status->st_ino)) return nullptr;
   return find(status->st_ino);
@@ -142,7 +119,7 @@ bool SqliteCommits::is_in_use(InodeId inode) {
 JournalStage SqliteCommits::stage_of(InodeId inode) {
   const std::shared_ptr<WatchedFile> journal = find_journal(inode);
   if (!journal) return JournalStage::none;
-  const std::lock_guard lock(journal->mutex);
+  const MutexLock lock(journal->mutex);
   const std::string header = header_of(*journal).value_or("");
   if (!journal->has_begun_journal || !is_begun_journal(header)) return JournalStage::none;
   if (journal->inode == inode)
@@ -156,11 +133,11 @@ JournalStage SqliteCommits::stage_of(InodeId inode) {
 bool SqliteCommits::is_unfinished_journal(InodeId inode) {
   const std::shared_ptr<WatchedFile> journal = find_journal(inode);
   if (!journal || journal->inode != inode) return false;
-  const std::lock_guard lock(journal->mutex);
+  const MutexLock lock(journal->mutex);
   return is_begun_journal(header_of(*journal).value_or(""));
 }
 
-std::shared_ptr<SqliteCommits::WatchedFile> SqliteCommits::find_journal(InodeId inode) {
+std::shared_ptr<WatchedFile> SqliteCommits::find_journal(InodeId inode) {
   const std::optional<FileName> file = tree_.name_of(inode);
   if (!file) return nullptr;
   std::string database = file->name;
@@ -173,7 +150,7 @@ std::shared_ptr<SqliteCommits::WatchedFile> SqliteCommits::find_journal(InodeId 
 std::string SqliteCommits::header_in_use(InodeId directory, std::string_view name) {
   const std::shared_ptr<WatchedFile> file = find_in_use(directory, name);
   if (!file) return {};
-  const std::lock_guard lock(file->mutex);
+  const MutexLock lock(file->mutex);
   return header_of(*file).value_or("");
 }
 
@@ -233,9 +210,8 @@ bool SqliteCommits::ends_all_frames(const WatchedFile& file, const WalFile& wal,
          database_beside(file.inode) != 0;
 }
 
-OrErrno<bool> SqliteCommits::may_commit_wal(const Use& use, const WalFile& wal,
+OrErrno<bool> SqliteCommits::may_commit_wal(WatchedFile& file, const Use& use, const WalFile& wal,
                                             const WalWrite& write) {
-  WatchedFile& file = *use.file;
   const bool may_commit = file.commit_frames.may_commit(wal, write.range());
   const std::uint64_t recorded = tree_.wal_commit_end(file.inode);
   const std::uint64_t end = file.blank_commits.after_write(wal, write, use.number, recorded);

@@ -6,11 +6,12 @@
 
 #include <map>
 #include <memory>
-#include <mutex>
 
 #include "clients/volume/kernel/page_versions.hpp"
 #include "clients/volume/kernel/wal_file.hpp"
+#include "clients/volume/kernel/watched_file.hpp"
 #include "clients/volume/tree/volume_tree.hpp"
+#include "core/util/checked_mutex.hpp"
 
 namespace quorate::volume {
 
@@ -18,8 +19,6 @@ namespace quorate::volume {
 enum class JournalStage : std::uint8_t { none, begun, live };
 
 class SqliteCommits {
-  struct WatchedFile;
-
  public:
   // One opening of a file.
   struct Use {
@@ -37,8 +36,8 @@ class SqliteCommits {
 
   explicit SqliteCommits(VolumeTree& tree) : tree_(tree) {}
 
-  Use open(InodeId inode, int flags);
-  void close(const Use& use);
+  Use open(InodeId inode, int flags) EXCLUDES(mutex_);
+  void close(const Use& use) EXCLUDES(mutex_);
   OrErrno<Written> write(const Use& use, std::uint64_t offset, std::string_view bytes);
   // Must follow any other change of the file's bytes or size.
   void note_change(InodeId inode);
@@ -52,7 +51,12 @@ class SqliteCommits {
   bool is_unfinished_journal(InodeId inode);
 
  private:
-  std::shared_ptr<WatchedFile> find(InodeId inode);
+  struct OpenFile {
+    std::shared_ptr<WatchedFile> watched;
+    std::size_t uses = 0;
+  };
+
+  std::shared_ptr<WatchedFile> find(InodeId inode) EXCLUDES(mutex_);
   // Returns null unless the file is replicated and in use.
   std::shared_ptr<WatchedFile> find_in_use(InodeId directory, std::string_view name);
   // Takes a database or its rollback journal. Returns the journal if both are in use.
@@ -61,19 +65,21 @@ class SqliteCommits {
   std::string header_in_use(InodeId directory, std::string_view name);
   // Returns 0 unless the WAL lies beside a database that is in use.
   InodeId database_beside(InodeId wal);
-  // These four require the file's mutex.
-  OrErrno<std::string> header_of(WatchedFile& file);
-  OrErrno<std::size_t> store(WatchedFile& file, std::string_view header, const WalWrite& write);
-  bool ends_all_frames(const WatchedFile& file, const WalFile& wal, const WalWrite& write);
-  OrErrno<bool> may_commit_wal(const Use& use, const WalFile& wal, const WalWrite& write);
+  OrErrno<std::string> header_of(WatchedFile& file) REQUIRES(file.mutex);
+  OrErrno<std::size_t> store(WatchedFile& file, std::string_view header, const WalWrite& write)
+      REQUIRES(file.mutex);
+  bool ends_all_frames(const WatchedFile& file, const WalFile& wal, const WalWrite& write)
+      REQUIRES(file.mutex);
+  OrErrno<bool> may_commit_wal(WatchedFile& file, const Use& use, const WalFile& wal,
+                               const WalWrite& write) REQUIRES(file.mutex);
   bool may_commit_database(InodeId inode, const FileName& name, std::string_view header);
 
   VolumeTree& tree_;
   PageVersions versions_;
-  // Guards the following, and is never held during a call of the tree.
-  std::mutex mutex_;
-  std::map<InodeId, std::shared_ptr<WatchedFile>> files_;
-  std::uint64_t last_use_ = 0;
+  // Never held during a call of the tree.
+  Mutex mutex_;
+  std::map<InodeId, OpenFile> files_ GUARDED_BY(mutex_);
+  std::uint64_t last_use_ GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace quorate::volume

@@ -93,7 +93,7 @@ OrErrno<std::uint64_t> VolumeCalls::seek(InodeId inode, std::uint64_t offset, in
 // After a new journal, SQLite flushes its directory. Other threads may do that for their own files.
 bool VolumeCalls::only_orders_writes(InodeId inode, std::uint32_t thread) {
   const bool is_before_commit = sqlite_.stage_of(inode) != JournalStage::none;
-  std::unique_lock lock(mutex_);
+  MutexLock lock(mutex_);
   if (is_before_commit) {
     syncing_thread_ = thread;
     synced_file_ = inode;

@@ -7,10 +7,10 @@
 #include <atomic>
 #include <cerrno>
 #include <memory>
-#include <mutex>
 
 #include "clients/volume/kernel/sqlite_commits.hpp"
 #include "clients/volume/sync/shipper.hpp"
+#include "core/util/checked_mutex.hpp"
 #include "core/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
@@ -69,7 +69,7 @@ class VolumeCalls {
   template <typename Value>
   OrErrno<Value> settle(OrErrno<Value> outcome, bool must_wait);
   bool is_due(VolumeRule rule, InodeId inode);
-  bool only_orders_writes(InodeId inode, std::uint32_t thread);
+  bool only_orders_writes(InodeId inode, std::uint32_t thread) EXCLUDES(mutex_);
   bool is_replicated(InodeId directory, std::string_view name);
 
   VolumeTree& tree_;
@@ -78,10 +78,10 @@ class VolumeCalls {
   SqliteCommits sqlite_;
   // The kernel writes a mapping back through any handle of its file, so these count for all.
   std::atomic<std::uint64_t> write_backs_ = 0;
-  // Guards the next two, which are of the last sync() that came before a commit of SQLite.
-  std::mutex mutex_;
-  std::uint32_t syncing_thread_ = 0;
-  InodeId synced_file_ = 0;
+  Mutex mutex_;
+  // Both are of the last sync() that came before a commit of SQLite.
+  std::uint32_t syncing_thread_ GUARDED_BY(mutex_) = 0;
+  InodeId synced_file_ GUARDED_BY(mutex_) = 0;
 };
 
 }  // namespace quorate::volume

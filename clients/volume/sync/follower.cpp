@@ -3,13 +3,13 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
-#include <mutex>
 #include <stop_token>
 
 #include "clients/volume/sync/cache_comparison.hpp"
 #include "clients/volume/sync/cache_scan.hpp"
 #include "clients/volume/sync/link_faults.hpp"
 #include "clients/volume/sync/replica_builder.hpp"
+#include "core/util/checked_mutex.hpp"
 #include "core/util/waiting.hpp"
 #include "core/volumes/volume_rules.hpp"
 
@@ -51,8 +51,8 @@ class CacheFollower final : public Follower {
 
   void cancel() override { stop_.request_stop(); }
 
-  FollowerProgress progress() const override {
-    const std::scoped_lock lock(mutex_);
+  FollowerProgress progress() const override EXCLUDES(mutex_) {
+    const MutexLock lock(mutex_);
     return progress_;
   }
 
@@ -122,8 +122,8 @@ class CacheFollower final : public Follower {
     return false;
   }
 
-  void publish(const VolumeReply& reply, bool is_current) {
-    const std::scoped_lock lock(mutex_);
+  void publish(const VolumeReply& reply, bool is_current) EXCLUDES(mutex_) {
+    const MutexLock lock(mutex_);
     progress_.state = reply.state;
     progress_.version = phase_ == Phase::changes ? position_ : 0;
     progress_.is_current = is_current;
@@ -145,9 +145,8 @@ class CacheFollower final : public Follower {
   LinkFaults faults_;
   std::stop_source stop_;
 
-  // Guards `progress_`.
-  mutable std::mutex mutex_;
-  FollowerProgress progress_;
+  mutable Mutex mutex_;
+  FollowerProgress progress_ GUARDED_BY(mutex_);
 };
 
 }  // namespace

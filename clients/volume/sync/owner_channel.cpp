@@ -42,7 +42,7 @@ auto outlast_faults(const std::stop_token& stop, const Request& request) {
 }  // namespace
 
 CommitStep OwnerChannel::prepare(std::vector<Change> changes, bool ends_import) {
-  const std::scoped_lock lock(mutex_);
+  const MutexLock lock(mutex_);
   CommitStep step{.epoch = epoch_,
                   .mount = mount_,
                   .version = prepared_,
@@ -64,7 +64,7 @@ OwnerChannel::OrFailure<void> OwnerChannel::commit(CommitStep prepared) {
     if (auto accepted = accept(outcome->state, outcome->has_garbage); !accepted) return accepted;
     const std::uint64_t found = outcome->state.version;
     const bool is_early = may_be_early && found < before;
-    std::unique_lock lock(mutex_);
+    const MutexLock lock(mutex_);
     if (outcome->verdict == StepOutcome::Verdict::done ||
         (is_early && !obeys(VolumeRule::resend_early_commit))) {
       confirmed_ = std::max(confirmed_, after);
@@ -75,9 +75,11 @@ OwnerChannel::OrFailure<void> OwnerChannel::commit(CommitStep prepared) {
     const bool is_superseded = found > after && found <= prepared_;
     if (!is_early && !is_superseded)
       return lost_ownership("The volume has changes that this host did not make.");
-    confirmation_.wait_for(lock, kMaxNeighbourWait, [&] {
-      return confirmed_ >= (is_early ? before : after) || stop_.stop_requested();
-    });
+    const std::uint64_t awaited = is_early ? before : after;
+    const SteadyTime deadline = SteadyTime::clock::now() + kMaxNeighbourWait;
+    while (confirmed_ < awaited && !stop_.stop_requested() &&
+           confirmation_.wait_until(mutex_, deadline))
+      continue;
     if (stop_.stop_requested())
       return final_failure({ErrorCode::shutting_down, "The host is stopping."});
   }
@@ -86,12 +88,12 @@ OwnerChannel::OrFailure<void> OwnerChannel::commit(CommitStep prepared) {
 
 void OwnerChannel::cancel() {
   stop_.request_stop();
-  const std::scoped_lock lock(mutex_);
+  const MutexLock lock(mutex_);
   confirmation_.notify_all();
 }
 
 bool OwnerChannel::is_confirmed(std::uint64_t version) const {
-  const std::scoped_lock lock(mutex_);
+  const MutexLock lock(mutex_);
   return confirmed_ >= version;
 }
 
@@ -124,7 +126,7 @@ OwnerChannel::OrFailure<void> OwnerChannel::accept(const VolumeState& state,
                                                    std::optional<bool> has_garbage) {
   if (state.epoch != epoch_) return lost_ownership("The volume was restored.");
   if (state.owner.mount != mount_) return lost_ownership("This host no longer owns the volume.");
-  const std::scoped_lock lock(mutex_);
+  const MutexLock lock(mutex_);
   // Responses can overtake each other.
   if (state.version < state_.version) return {};
   state_ = state;
@@ -133,12 +135,12 @@ OwnerChannel::OrFailure<void> OwnerChannel::accept(const VolumeState& state,
 }
 
 VolumeState OwnerChannel::state() const {
-  const std::scoped_lock lock(mutex_);
+  const MutexLock lock(mutex_);
   return state_;
 }
 
 bool OwnerChannel::has_garbage() const {
-  const std::scoped_lock lock(mutex_);
+  const MutexLock lock(mutex_);
   return has_garbage_;
 }
 

@@ -3,12 +3,11 @@
 // Threads: any. Calls block.
 #pragma once
 
-#include <condition_variable>
 #include <expected>
-#include <mutex>
 #include <stop_token>
 
 #include "clients/volume/sync/shipper.hpp"
+#include "core/util/checked_mutex.hpp"
 
 namespace quorate::volume {
 
@@ -27,36 +26,36 @@ class OwnerChannel {
 
   // Builds on the commit that was prepared before it. Each must be passed to commit(), where they
   // may overlap. The success of one implies that of all before it.
-  CommitStep prepare(std::vector<Change> changes, bool ends_import);
+  CommitStep prepare(std::vector<Change> changes, bool ends_import) EXCLUDES(mutex_);
   // These two retry after passing faults, until cancel().
-  OrFailure<void> commit(CommitStep prepared);
+  OrFailure<void> commit(CommitStep prepared) EXCLUDES(mutex_);
   OrFailure<std::vector<Change>> fetch(const std::vector<BlockPlace>& wanted);
   // Collects some garbage, or else only refreshes the state. Returns true if garbage remains.
   OrFailure<bool> tidy();
-  void cancel();
+  void cancel() EXCLUDES(mutex_);
 
   // Fails unless the state is of this ownership.
-  OrFailure<void> accept(const VolumeState& state, std::optional<bool> has_garbage = {});
-  VolumeState state() const;
+  OrFailure<void> accept(const VolumeState& state, std::optional<bool> has_garbage = {})
+      EXCLUDES(mutex_);
+  VolumeState state() const EXCLUDES(mutex_);
 
  private:
-  bool has_garbage() const;
-  bool is_confirmed(std::uint64_t version) const;
+  bool has_garbage() const EXCLUDES(mutex_);
+  bool is_confirmed(std::uint64_t version) const EXCLUDES(mutex_);
 
   VolumeLink& link_;
   const MountId mount_;
   const std::uint64_t epoch_;
   std::stop_source stop_;
 
-  // Guards all below.
-  mutable std::mutex mutex_;
-  std::condition_variable confirmation_;
+  mutable Mutex mutex_;
+  ConditionVariable confirmation_;
   // The versions after the last commit that was prepared, and the last that has succeeded.
-  std::uint64_t prepared_;
-  std::uint64_t confirmed_;
-  VolumeState state_;
+  std::uint64_t prepared_ GUARDED_BY(mutex_);
+  std::uint64_t confirmed_ GUARDED_BY(mutex_);
+  VolumeState state_ GUARDED_BY(mutex_);
   // An earlier owner may have left some.
-  bool has_garbage_ = true;
+  bool has_garbage_ GUARDED_BY(mutex_) = true;
 };
 
 }  // namespace quorate::volume

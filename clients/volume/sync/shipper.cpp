@@ -2,12 +2,11 @@
 
 #include <algorithm>
 #include <atomic>
-#include <condition_variable>
-#include <mutex>
 #include <thread>
 
 #include "clients/volume/sync/owner_channel.hpp"
 #include "clients/volume/tree/change_outbox.hpp"
+#include "core/util/checked_mutex.hpp"
 #include "core/util/waiting.hpp"
 #include "core/volumes/volume_rules.hpp"
 
@@ -53,25 +52,28 @@ class BatchShipper final : public Shipper, private TreeUplink {
     return confirm_ownership();
   }
 
-  std::uint64_t request_all() override { return request(outbox_.latest_batch()); }
-  std::uint64_t request_commit() override { return request(outbox_.next_batch()); }
+  std::uint64_t request_all() override EXCLUDES(mutex_) { return request(outbox_.latest_batch()); }
+  std::uint64_t request_commit() override EXCLUDES(mutex_) { return request(outbox_.next_batch()); }
 
-  void expect_tickets(std::size_t count) override {
-    const Lock lock(mutex_);
+  void expect_tickets(std::size_t count) override EXCLUDES(mutex_) {
+    const MutexLock lock(mutex_);
     expected_tickets_ = count;
     wake_threads();
   }
 
-  bool wait_for(std::uint64_t ticket, std::chrono::milliseconds limit) override {
-    Lock lock(mutex_);
-    if (limit.count() > 0)
-      progress_.wait_for(lock, limit, [&] { return is_released_ || is_committed(ticket); });
+  bool wait_for(std::uint64_t ticket, std::chrono::milliseconds limit) override EXCLUDES(mutex_) {
+    const MutexLock lock(mutex_);
+    if (limit.count() > 0) {
+      const SteadyTime deadline = SteadyTime::clock::now() + limit;
+      while (!is_released_ && !is_committed(ticket) && progress_.wait_until(mutex_, deadline))
+        continue;
+    }
     return is_committed(ticket);
   }
 
-  void release() override {
+  void release() override EXCLUDES(mutex_) {
     {
-      const Lock lock(mutex_);
+      const MutexLock lock(mutex_);
       is_stopped_ = is_released_ = true;
       progress_.notify_all();
       work_.notify_one();
@@ -83,21 +85,19 @@ class BatchShipper final : public Shipper, private TreeUplink {
   VolumeState state() const override { return channel_.state(); }
 
  private:
-  using Lock = std::unique_lock<std::mutex>;
-
-  void notice_changes() override {
-    const Lock lock(mutex_);
+  void notice_changes() override EXCLUDES(mutex_) {
+    const MutexLock lock(mutex_);
     if (shipping_due_ != SteadyTime::max()) return;
     shipping_due_ = SteadyTime::clock::now() + kShippingDelay;
     work_.notify_one();
   }
 
   // The shipper's threads commit, so that the writer can fill the next batch meanwhile.
-  bool wait_until_taken(std::uint64_t batch) override {
-    Lock lock(mutex_);
+  bool wait_until_taken(std::uint64_t batch) override EXCLUDES(mutex_) {
+    const MutexLock lock(mutex_);
     full_ = std::max(full_, batch);
     wake_threads();
-    progress_.wait(lock, [&] { return is_released_ || (!is_stopped_ && taken_ >= batch); });
+    while (!is_released_ && (is_stopped_ || taken_ < batch)) progress_.wait(mutex_);
     return !is_released_;
   }
 
@@ -112,50 +112,50 @@ class BatchShipper final : public Shipper, private TreeUplink {
 
   void give_up(const Error& error) override { stop_until_released({.error = error}); }
 
-  bool is_committed(std::uint64_t batch) const {
+  bool is_committed(std::uint64_t batch) const REQUIRES(mutex_) {
     if (is_stopped_) return !is_released_ && !obeys(VolumeRule::hold_after_refusal);
     return committed_ >= batch;
   }
 
-  bool may_begin(std::uint64_t batch) const {
+  bool may_begin(std::uint64_t batch) const REQUIRES(mutex_) {
     return batch > taken_ && !is_stopped_ && !is_taking_ && in_flight_ < kMaxCommitsInFlight;
   }
 
   // Returns when one of the shipper's threads should begin a commit.
-  SteadyTime commit_due() const {
+  SteadyTime commit_due() const REQUIRES(mutex_) {
     if (may_begin(full_)) return {};
     if (!may_begin(requested_)) return SteadyTime::max();
     return tickets_ < expected_tickets_ ? last_begun_ + kSharingPause : SteadyTime();
   }
 
-  void wake_threads() {
+  void wake_threads() REQUIRES(mutex_) {
     const SteadyTime due = commit_due();
     if (due < sleeps_until_) work_.notify_one();
     if (in_flight_ > 0 && due == SteadyTime()) second_work_.notify_one();
   }
 
-  std::uint64_t request(std::uint64_t batch) {
-    const Lock lock(mutex_);
+  std::uint64_t request(std::uint64_t batch) EXCLUDES(mutex_) {
+    const MutexLock lock(mutex_);
     requested_ = std::max(requested_, batch);
     if (batch > taken_) ++tickets_;
     wake_threads();
     return batch;
   }
 
-  bool commit_up_to(std::uint64_t batch) {
-    Lock lock(mutex_);
+  bool commit_up_to(std::uint64_t batch) EXCLUDES(mutex_) {
+    const MutexLock lock(mutex_);
     if (!obeys(VolumeRule::wait_for_own_commit)) batch = std::min(batch, committed_ + 1);
     while (!is_released_ && !is_committed(batch)) {
       if (!may_begin(batch)) {
-        progress_.wait(lock);
+        progress_.wait(mutex_);
       } else {
-        commit_next(lock);
+        commit_next();
       }
     }
     return !is_released_;
   }
 
-  void commit_next(Lock& lock) {
+  void commit_next() REQUIRES(mutex_) {
     is_taking_ = true;
     ++in_flight_;
     tickets_ = 0;
@@ -163,21 +163,20 @@ class BatchShipper final : public Shipper, private TreeUplink {
     const std::uint64_t batch = taken_ + 1;
     // This batch has all that was due. An earlier timer would split the next commit of SQLite.
     if (shipping_due_ != SteadyTime::max()) shipping_due_ = last_begun_ + kShippingDelay;
-    lock.unlock();
+    const MutexUnlock unlocked(mutex_);
     if (const auto sent = send_batch(); sent) {
       finish_commit(batch);
     } else {
       stop(sent.error());
     }
-    lock.lock();
   }
 
-  OwnerChannel::OrFailure<void> send_batch() {
+  OwnerChannel::OrFailure<void> send_batch() EXCLUDES(mutex_) {
     Result<std::vector<Change>> changes = outbox_.take_batch();
     if (!changes) return std::unexpected(ShippingFailure{.error = changes.error()});
     CommitStep step = channel_.prepare(std::move(*changes), ends_import_.exchange(false));
     {
-      const Lock lock(mutex_);
+      const MutexLock lock(mutex_);
       ++taken_;
       is_taking_ = false;
       wake_threads();
@@ -186,10 +185,10 @@ class BatchShipper final : public Shipper, private TreeUplink {
     return channel_.commit(std::move(step));
   }
 
-  void finish_commit(std::uint64_t batch) {
+  void finish_commit(std::uint64_t batch) EXCLUDES(mutex_) {
     outbox_.set_max_bytes(channel_.state().max_bytes);
     {
-      const Lock lock(mutex_);
+      const MutexLock lock(mutex_);
       committed_ = std::max(committed_, batch);
       --in_flight_;
       tidying_due_ = SteadyTime::clock::now() + kIdleShipperPause;
@@ -199,59 +198,60 @@ class BatchShipper final : public Shipper, private TreeUplink {
     if (options_.on_commit) options_.on_commit();
   }
 
-  void stop(const ShippingFailure& failure) {
+  void stop(const ShippingFailure& failure) EXCLUDES(mutex_) {
     {
-      const Lock lock(mutex_);
+      const MutexLock lock(mutex_);
       if (std::exchange(is_stopped_, true)) return;
     }
     channel_.cancel();
     if (options_.on_failure) options_.on_failure(failure);
   }
 
-  void stop_until_released(const ShippingFailure& failure) {
+  void stop_until_released(const ShippingFailure& failure) EXCLUDES(mutex_) {
     stop(failure);
-    Lock lock(mutex_);
-    progress_.wait(lock, [this] { return is_released_; });
+    const MutexLock lock(mutex_);
+    while (!is_released_) progress_.wait(mutex_);
   }
 
-  void ship_in_background() {
-    Lock lock(mutex_);
+  void ship_in_background() EXCLUDES(mutex_) {
+    const MutexLock lock(mutex_);
     while (!is_stopped_) {
       const SteadyTime now = SteadyTime::clock::now();
       if (now >= commit_due()) {
-        commit_next(lock);
+        commit_next();
       } else if (now >= shipping_due_) {
         shipping_due_ = SteadyTime::max();
-        lock.unlock();
+        const MutexUnlock unlocked(mutex_);
         request_all();
-        lock.lock();
       } else if (now >= tidying_due_) {
         tidying_due_ = now + kIdleShipperPause;
-        if (in_flight_ == 0 && shipping_due_ == SteadyTime::max()) tidy(lock);
+        if (in_flight_ == 0 && shipping_due_ == SteadyTime::max()) tidy();
       } else {
         sleeps_until_ = std::min({commit_due(), shipping_due_, tidying_due_});
-        work_.wait_until(lock, sleeps_until_);
+        work_.wait_until(mutex_, sleeps_until_);
       }
     }
   }
 
-  void ship_beside() {
-    Lock lock(mutex_);
+  void ship_beside() EXCLUDES(mutex_) {
+    const MutexLock lock(mutex_);
     while (!is_stopped_) {
       if (commit_due() == SteadyTime()) {
-        commit_next(lock);
+        commit_next();
       } else {
-        second_work_.wait(lock);
+        second_work_.wait(mutex_);
       }
     }
   }
 
-  void tidy(Lock& lock) {
-    lock.unlock();
-    const OwnerChannel::OrFailure<bool> has_garbage = channel_.tidy();
-    if (!has_garbage) stop(has_garbage.error());
-    outbox_.set_max_bytes(channel_.state().max_bytes);
-    lock.lock();
+  void tidy() REQUIRES(mutex_) {
+    OwnerChannel::OrFailure<bool> has_garbage;
+    {
+      const MutexUnlock unlocked(mutex_);
+      has_garbage = channel_.tidy();
+      if (!has_garbage) stop(has_garbage.error());
+      outbox_.set_max_bytes(channel_.state().max_bytes);
+    }
     if (has_garbage.value_or(false)) tidying_due_ = SteadyTime::clock::now() + kCollectionPause;
   }
 
@@ -262,29 +262,28 @@ class BatchShipper final : public Shipper, private TreeUplink {
   std::thread thread_;
   std::thread second_thread_;
 
-  // Guards all below.
-  std::mutex mutex_;
+  Mutex mutex_;
   // The first wakes the callers, and the others the shipper's threads.
-  std::condition_variable progress_;
-  std::condition_variable work_;
-  std::condition_variable second_work_;
-  std::uint64_t requested_ = 0;
+  ConditionVariable progress_;
+  ConditionVariable work_;
+  ConditionVariable second_work_;
+  std::uint64_t requested_ GUARDED_BY(mutex_) = 0;
   // The last batch that has made a writer wait for room.
-  std::uint64_t full_ = 0;
-  std::uint64_t taken_ = 0;
-  std::uint64_t committed_ = 0;
-  std::size_t in_flight_ = 0;
+  std::uint64_t full_ GUARDED_BY(mutex_) = 0;
+  std::uint64_t taken_ GUARDED_BY(mutex_) = 0;
+  std::uint64_t committed_ GUARDED_BY(mutex_) = 0;
+  std::size_t in_flight_ GUARDED_BY(mutex_) = 0;
   // Those of the next batch, and those that are still to come.
-  std::size_t tickets_ = 0;
-  std::size_t expected_tickets_ = 0;
-  bool is_taking_ = false;
-  bool is_stopped_ = false;
-  bool is_released_ = false;
-  SteadyTime last_begun_;
+  std::size_t tickets_ GUARDED_BY(mutex_) = 0;
+  std::size_t expected_tickets_ GUARDED_BY(mutex_) = 0;
+  bool is_taking_ GUARDED_BY(mutex_) = false;
+  bool is_stopped_ GUARDED_BY(mutex_) = false;
+  bool is_released_ GUARDED_BY(mutex_) = false;
+  SteadyTime last_begun_ GUARDED_BY(mutex_);
   // Of the first thread.
-  SteadyTime sleeps_until_;
-  SteadyTime shipping_due_ = SteadyTime::max();
-  SteadyTime tidying_due_ = SteadyTime::clock::now() + kIdleShipperPause;
+  SteadyTime sleeps_until_ GUARDED_BY(mutex_);
+  SteadyTime shipping_due_ GUARDED_BY(mutex_) = SteadyTime::max();
+  SteadyTime tidying_due_ GUARDED_BY(mutex_) = SteadyTime::clock::now() + kIdleShipperPause;
 };
 
 }  // namespace

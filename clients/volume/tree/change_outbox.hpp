@@ -34,7 +34,7 @@ class ChangeOutbox {
   // Null disconnects. No call on the tree may be running.
   virtual void connect(TreeUplink* uplink) = 0;
   // Returns the state on which the first batch builds.
-  virtual VolumeState first_state() const = 0;
+  virtual VolumeState first_state() = 0;
 
   // Returns the batch that has the latest change, or a later one that is already taken.
   virtual std::uint64_t latest_batch() = 0;

@@ -1,32 +1,33 @@
 // The lock of an owner's tree. Operations and the taking of batches exclude each other, so a batch
 // is the state of one instant. The lock is never held while the cluster is waited for.
 //
-// Threads: any.
+// Threads: any. An operation gets the TreeParts, and may use them only while it runs.
 #pragma once
 
-#include <condition_variable>
-#include <mutex>
 #include <type_traits>
 
 #include "clients/volume/tree/change_outbox.hpp"
-#include "clients/volume/tree/local_names.hpp"
+#include "clients/volume/tree/tree_parts.hpp"
+#include "core/util/checked_mutex.hpp"
 #include "core/util/waiting.hpp"
 
 namespace quorate::volume {
 
 class TreeGate final : public ChangeOutbox {
  public:
-  TreeGate(OwnedTree& tree, const LocalNames& local) : tree_(tree), local_(local) {}
+  TreeGate(std::unique_ptr<TreeReplica> replica, const TreeOptions& options)
+      : parts_(std::move(replica), options) {}
 
   // Repeats the operation, which returns an OrObstacle, until it succeeds or is refused.
   template <typename Operation>
-  OrErrno<typename std::invoke_result_t<Operation>::value_type> run(const Operation& operation) {
-    Lock lock(mutex_);
+  OrErrno<typename std::invoke_result_t<Operation, TreeParts&>::value_type> run(
+      const Operation& operation) EXCLUDES(mutex_) {
+    const MutexLock lock(mutex_);
     while (true) {
-      auto result = operation();
+      auto result = operation(parts_);
       announce();
       if (!result) {
-        if (const int error = overcome(result.error(), lock)) return std::unexpected(error);
+        if (const int error = overcome(result.error())) return std::unexpected(error);
       } else if constexpr (std::is_void_v<decltype(*result)>) {
         return {};
       } else {
@@ -35,38 +36,40 @@ class TreeGate final : public ChangeOutbox {
     }
   }
 
-  // For work that notes no change and meets no obstacle.
-  [[nodiscard]] std::unique_lock<std::mutex> hold() { return Lock(mutex_); }
+  // For an operation that notes no change and meets no obstacle.
+  template <typename Operation>
+  auto run_once(const Operation& operation) EXCLUDES(mutex_) {
+    const MutexLock lock(mutex_);
+    return operation(parts_);
+  }
 
-  void connect(TreeUplink* uplink) override;
-  VolumeState first_state() const override { return tree_.replica().state; }
-  std::uint64_t latest_batch() override;
-  std::uint64_t next_batch() override;
-  Result<std::vector<Change>> take_batch() override;
-  void set_max_bytes(std::uint64_t max_bytes) override;
+  void connect(TreeUplink* uplink) override EXCLUDES(mutex_);
+  VolumeState first_state() override EXCLUDES(mutex_);
+  std::uint64_t latest_batch() override EXCLUDES(mutex_);
+  std::uint64_t next_batch() override EXCLUDES(mutex_);
+  Result<std::vector<Change>> take_batch() override EXCLUDES(mutex_);
+  void set_max_bytes(std::uint64_t max_bytes) override EXCLUDES(mutex_);
 
  private:
-  using Lock = std::unique_lock<std::mutex>;
-
   static constexpr std::chrono::seconds kWarningPause{10};
 
-  bool has_changes() const { return !tree_.unsent().is_empty() || tree_.has_leftovers(); }
-  void announce();
-  // These return 0 for another attempt, or else the caller's errno, perhaps without the lock.
-  int overcome(const Obstacle& obstacle, Lock& lock);
-  int repair(const Obstacle& damage, Lock& lock);
-  int give_up(const Error& error, Lock& lock);
-  bool is_damaged(BlockPlace place);
+  bool has_changes() REQUIRES(mutex_) {
+    return !parts_.tree.unsent().is_empty() || parts_.tree.has_leftovers();
+  }
+  void announce() REQUIRES(mutex_);
+  // These return 0 for another attempt, or else the caller's errno. They unlock to wait.
+  int overcome(const Obstacle& obstacle) REQUIRES(mutex_);
+  int repair(const Obstacle& damage) REQUIRES(mutex_);
+  int give_up(const Error& error) REQUIRES(mutex_);
+  bool is_damaged(BlockPlace place) REQUIRES(mutex_);
 
-  // Guards all below.
-  std::mutex mutex_;
-  std::condition_variable move_ended_;
-  OwnedTree& tree_;
-  const LocalNames& local_;
-  TreeUplink* uplink_ = nullptr;
-  std::uint64_t taken_ = 0;
-  bool is_announced_ = false;
-  SteadyTime next_warning_ = {};
+  Mutex mutex_;
+  ConditionVariable move_ended_;
+  TreeParts parts_ GUARDED_BY(mutex_);
+  TreeUplink* uplink_ GUARDED_BY(mutex_) = nullptr;
+  std::uint64_t taken_ GUARDED_BY(mutex_) = 0;
+  bool is_announced_ GUARDED_BY(mutex_) = false;
+  SteadyTime next_warning_ GUARDED_BY(mutex_) = {};
 };
 
 }  // namespace quorate::volume

@@ -15,6 +15,7 @@
 namespace quorate::volume {
 
 class ChangeOutbox;
+class TreeGate;
 struct TreeReplica;
 
 class VolumeTree {
@@ -78,8 +79,7 @@ class VolumeTree {
   ChangeOutbox& outbox();
 
  private:
-  struct Parts;
-  std::unique_ptr<Parts> parts_;
+  std::unique_ptr<TreeGate> gate_;
 };
 
 }  // namespace quorate::volume
