@@ -19,6 +19,14 @@ check_file_names() {
   return "$bad"
 }
 
+# The compiler does not check what the standard's mutexes guard.
+check_locks() {
+  local unchecked='std::(\w*mutex|lock_guard|(unique|scoped|shared)_lock|condition_variable)|pthread_(mutex|rwlock)_t'
+  grep -rnE "$unchecked|no_thread_safety_analysis" clients/fuse clients/volume || return 0
+  echo "These directories use only the locks of core/util/checked_mutex.hpp"
+  return 1
+}
+
 command_lint_api() {
   install_for_group openapi
   build/tools/spectral/node_modules/.bin/spectral lint --fail-severity hint --ruleset tests/openapi/spectral.yaml openapi.yaml
@@ -28,6 +36,7 @@ command_lint() {
   install_packages "${LINT_PACKAGES[@]}"
   local bad=0
   check_file_names || bad=1
+  check_locks || bad=1
   /usr/bin/python3 -m tools.includes || bad=1
   /usr/bin/python3 -m tools.duplicate_types || bad=1
   /usr/bin/python3 -m tools.main_questions || bad=1
