@@ -13,7 +13,7 @@ copy_programs() {
   DESTDIR=$TOP/installed cmake --install "$BUILD" --prefix /usr --strip >/dev/null
   mv "$TOP/installed/usr/share" "$TOP/"
   mv "$TOP/installed/usr/bin/quorate" "$LIBRARIES/"
-  rm -r "$TOP/installed" "$DOCUMENTS/changelog.Debian.gz"
+  rm -r "$TOP/installed" "$TOP/share/quorate" "$DOCUMENTS/changelog.Debian.gz"
   install -D "$BUILD/deploy/archive/archive_launcher" "$TOP/bin/quorate"
   cp "$BUILD/deploy/archive/libisolation.so" "$LIBRARIES/"
 }

@@ -44,7 +44,10 @@ install(FILES debian/quorate-mount@.service debian/quorate-run@.service DESTINAT
 
 install(FILES ${FILES}/components.tsv ${FILES}/changelog.gz ${FILES}/changelog.Debian.gz
         DESTINATION share/doc/quorate)
-install(FILES ${FILES}/quorate.toml DESTINATION /etc/quorate)
+# postinst copies it. As a conffile, it would stop the upgrade of every node at dpkg's question whether to replace the
+# node's settings.
+install(FILES ${FILES}/quorate.toml DESTINATION share/quorate)
+install(DIRECTORY DESTINATION /etc/quorate)
 
 set(CPACK_GENERATOR DEB)
 set(CPACK_PACKAGE_DESCRIPTION_SUMMARY "replicated SQLite service")
@@ -63,6 +66,4 @@ set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 foreach(SCRIPT postinst prerm postrm)
   list(APPEND CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA ${CMAKE_CURRENT_SOURCE_DIR}/debian/${SCRIPT})
 endforeach()
-file(WRITE ${FILES}/conffiles "/etc/quorate/quorate.toml\n")
-list(APPEND CPACK_DEBIAN_PACKAGE_CONTROL_EXTRA ${FILES}/conffiles)
 include(CPack)

@@ -127,6 +127,7 @@ int run_cluster_init(SetupFlags flags, const BackupPlace& backup) {
   if (setup->is_done()) return setup->start();
   if (auto prepared = setup->prepare(only_own_address); !prepared)
     return report_setup_failure(prepared.error());
+  if (auto open = setup->check_others_can_join(); !open) return report_setup_failure(open.error());
   // A restore narrows the mask, but all users may read the CA's certificate.
   const mode_t mask = ::umask(0077);
   const Result<RestoredStart> restored =

@@ -118,6 +118,8 @@ Result<NodeId> enrol(NodeSetup& setup, const std::string& urls, const JoinToken&
   if (!contact) return fail(contact);
   if (auto prepared = setup.prepare([&] { return own_address_towards(contact->host); }); !prepared)
     return fail(prepared);
+  if (auto reachable = setup.check_reachable_from(contact->host); !reachable)
+    return fail(reachable);
   const KeyPair pair = create_key_pair();
   JsonTree request{{"token", to_text(token)},
                    {"attempt", random_secret()},

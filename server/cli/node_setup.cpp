@@ -22,6 +22,11 @@ namespace {
 constexpr std::size_t kMaxSettingsBytes = 16UL * 1024 * 1024;
 constexpr std::uint16_t kUsualHttpPort = 8080;
 constexpr std::uint16_t kUsualPeerPort = 7101;
+// Up to release 0.4, the example and the Debian package's configuration had these lines. They only
+// repeat the default, and no user chose them. deploy/debian/postinst knows them too.
+constexpr std::string_view kFormerExampleListen =
+    "# The address to serve HTTP on. On any but this machine's own, clients have to log in.\n"
+    "listen = \"127.0.0.1:8080\"\n";
 
 std::unexpected<Error> setup_mistake(std::string message) {
   return fail(ErrorCode::malformed_request, std::move(message));
@@ -116,9 +121,9 @@ Result<NodeSetup> NodeSetup::plan(SetupFlags flags, const std::string& origin) {
     auto given = read_toml_file(setup.config_);
     if (!given) return setup_mistake(given.error());
     setup.given_ = std::move(*given);
-    setup.is_done_ = read_text_file(setup.config_, kMaxSettingsBytes)
-                         .value_or("")
-                         .contains(setup.heading_.substr(0, setup.heading_.size() - 1));
+    const std::string text = read_text_file(setup.config_, kMaxSettingsBytes).value_or("");
+    setup.is_done_ = text.contains(setup.heading_.substr(0, setup.heading_.size() - 1));
+    if (!setup.is_done_ && text.contains(kFormerExampleListen)) setup.given_.erase("listen");
   }
   if (setup.is_done_) {
     if (auto same = check_same_options(flags, setup.given_); !same) return fail(same);
@@ -126,6 +131,7 @@ Result<NodeSetup> NodeSetup::plan(SetupFlags flags, const std::string& origin) {
   // The machine is a node already. It starts as that, or check_unused() says so.
   const bool is_node = setup.is_done_ || setup.given_.contains("node-id");
   if (is_node) flags.data_directory.clear();
+  setup.is_listen_from_file_ = flags.listen.empty() && setup.given_.contains("listen");
   Result<void> taken = take_from_file(setup.given_, "data-dir", flags.data_directory);
   if (taken && !is_node) taken = take_from_file(setup.given_, "listen", flags.listen);
   if (!taken) return fail(taken);
@@ -225,6 +231,23 @@ Result<void> NodeSetup::prepare(const std::function<Result<std::string>()>& find
   return {};
 }
 
+Result<void> NodeSetup::check_others_can_join() const {
+  if (!is_listen_from_file_ || !is_loopback(listen_.host) || is_loopback(hosts_.front())) return {};
+  return setup_mistake(given_.at("listen").place + " is a loopback address, so no machine could " +
+                       "join at " + hosts_.front() + ". Remove that line, or confirm it with " +
+                       "--listen " + flags_.listen + ".");
+}
+
+Result<void> NodeSetup::check_reachable_from(const std::string& host) const {
+  if (!flags_.addresses.empty() || !is_loopback(hosts_.front())) return {};
+  const bool is_this_machine = check_can_listen({.host = host, .port = 0}, "").has_value();
+  if (is_this_machine || is_loopback(host)) return {};
+  std::string cause = is_listen_from_file_ ? given_.at("listen").place : "--listen";
+  if (!flags_.peer_listen.empty() && is_loopback(peer_listen_.host)) cause = "--peer-listen";
+  return setup_mistake(cause + " is a loopback address, which the node at " + host +
+                       " cannot reach. Remove it, or name this machine with --address.");
+}
+
 SetupSettings NodeSetup::settings(const NodeId& node) const {
   const std::string certificate = directory_ / "node.crt";
   const std::string key = directory_ / "node.key";
@@ -266,8 +289,10 @@ Result<void> NodeSetup::write_settings(const SetupSettings& settings) const {
     if (!given_.contains(name)) text += toml_line(name, values);
   }
   if (!is_present(config_)) return write_new_file(config_, text);
-  const Result<std::string> former = read_text_file(config_, kMaxSettingsBytes);
+  Result<std::string> former = read_text_file(config_, kMaxSettingsBytes);
   if (!former) return fail(former);
+  if (const std::size_t at = former->find(kFormerExampleListen); at != std::string::npos)
+    former->erase(at, kFormerExampleListen.size());
   return replace_small_file(config_, *former + "\n" + text);
 }
 

@@ -51,6 +51,11 @@ class NodeSetup {
   SetupSettings settings(const NodeId& node) const;
   // Where this machine reaches the node's HTTP API.
   std::string local_url() const;
+  // Fails if the configuration file alone keeps the HTTP API from other machines.
+  Result<void> check_others_can_join() const;
+  // Fails if the node has a loopback address only because it listens there, and the host is another
+  // machine.
+  Result<void> check_reachable_from(const std::string& host) const;
 
   Result<void> write_keys(const CertificateAuthority& authority, const std::string& private_key,
                           const std::string& certificate) const;
@@ -85,8 +90,9 @@ class NodeSetup {
   std::filesystem::path config_;
   // The comment above the settings in the configuration file.
   std::string heading_;
-  // What that file has already.
+  // What the user has chosen in that file.
   GivenSettings given_;
+  bool is_listen_from_file_ = false;
   bool is_done_ = false;
   std::vector<std::string> hosts_;
   ListenAddress listen_;

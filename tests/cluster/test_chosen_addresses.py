@@ -1,0 +1,59 @@
+"""Where `quorate cluster init` makes a node listen, if a configuration file is there already."""
+
+import subprocess
+import tomllib
+
+import pytest
+
+from tests.harness.commands import LEASH, environment, run
+from tests.harness.paths import BINARY, ROOT
+from tests.harness.waiting import eventually
+
+EXAMPLE = (ROOT / "config/quorate.example.toml").read_text()
+EXAMPLE_OF_0_4 = """# The address to serve HTTP on. On any but this machine's own, clients have to log in.
+listen = "127.0.0.1:8080"
+
+log-requests = true
+"""
+# In a network of its own, with one address.
+INIT = [*LEASH, "unshare", "--map-root-user", "--net", "sh", "-ec", """
+    ip link add eth0 type veth peer name eth1
+    for link in lo eth0 eth1; do ip link set $link up; done
+    ip address add 10.0.0.3/24 dev eth0
+    exec "$0" cluster init --config quorate.toml "$@"
+""", BINARY]
+
+
+@pytest.mark.parametrize(("text", "options", "listen", "url"), [
+    (EXAMPLE, "", "0.0.0.0:8080", "10.0.0.3:8080"),
+    (EXAMPLE_OF_0_4, "", "0.0.0.0:8080", "10.0.0.3:8080"),
+    (EXAMPLE_OF_0_4, "--address 10.0.0.3", "0.0.0.0:8080", "10.0.0.3:8080"),
+    (EXAMPLE_OF_0_4, "--listen 10.0.0.3:9000", "10.0.0.3:9000", "10.0.0.3:9000"),
+    (EXAMPLE_OF_0_4.replace("127.0.0.1:8080", "10.0.0.3:9000"), "", "10.0.0.3:9000", "10.0.0.3:9000"),
+    ('listen = "127.0.0.1:8080"', "", "127.0.0.1:8080", "127.0.0.1:8080"),
+    ('listen = "127.0.0.1:8080"', "--address 10.0.0.3 --listen 127.0.0.1:8080", "127.0.0.1:8080", "127.0.0.1:8080"),
+], ids=["example", "former", "former_with_address", "former_with_option", "edited", "chosen", "confirmed"])
+def test_only_the_user_overrides_the_usual_address(tmp_path, text, options, listen, url):
+    config, log = tmp_path / "quorate.toml", tmp_path / "log"
+    config.write_text(text)
+    with log.open("w") as output:
+        node = subprocess.Popen([*INIT, *options.split()], cwd=tmp_path, env=environment(), stdout=output,
+                                stderr=output)
+    try:
+        eventually(lambda: "prints another" in log.read_text() or node.poll() is not None, log.read_text)
+    finally:
+        node.kill()
+        node.wait()
+    assert f"quorate cluster join https://{url} " in log.read_text()
+    assert tomllib.loads(config.read_text()).items() >= (tomllib.loads(text) | {"listen": listen}).items()
+
+
+def test_a_chosen_loopback_address_that_nobody_could_join_is_refused(tmp_path):
+    (tmp_path / "quorate.toml").write_text('listen = "127.0.0.1:8080"\n')
+    refusal = run(*INIT, "--address", "10.0.0.3", cwd=tmp_path, status=2).stderr
+    assert "quorate.toml:1:1: listen is a loopback address, so no machine could join at 10.0.0.3" in refusal
+    assert [path.name for path in tmp_path.rglob("*") if path.is_file()] == ["quorate.toml"]
+
+
+def test_the_example_chooses_nothing():
+    assert tomllib.loads(EXAMPLE) == {}
