@@ -3,21 +3,20 @@
 import copy
 import fcntl
 import json
-import os
 import pathlib
-import signal
-import subprocess
+import sys
 import tempfile
-import time
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, TypeVar
 
 import requests
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-BINARY = pathlib.Path(os.environ.get("QUORATE_BINARY", ROOT / "build/release/quorate")).absolute()
-PATIENCE_S = float(os.environ.get("QUORATE_TEST_PATIENCE_S", "90"))
-POLL_S = 0.03
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2]))
+
+from tests.harness import commands
+from tests.harness.server import ServerProcess
+from tests.harness.waiting import PATIENCE_S, eventually
+
 # Members store each other's addresses, so a fixture keeps its ports: ten, below those of all other tests.
 PORTS_PER_FIXTURE = 10
 BACKUPS = ("--backup-to", "backups", "--backup-every-ms", "50")
@@ -31,21 +30,18 @@ Json = Any
 Found = TypeVar("Found")
 
 
-def environment() -> dict[str, str]:
-    return {key: value for key, value in os.environ.items() if not key.startswith("QUORATE_")}
-
-
-class Process:
+class Process(ServerProcess):
     """One server. It runs in `directory` and is given relative paths, so no stored file names the machine's."""
 
+    STOP_TIMEOUT_S = PATIENCE_S
+
     def __init__(self, name: str, directory: pathlib.Path, command: Sequence[str], port: int) -> None:
+        super().__init__(directory.with_name(f"{directory.name}-{name}.log"), directory)
         self.name = name
         self.directory = directory
         self.command = [*command, "--listen", f"127.0.0.1:{port}"]
         self.url = f"http://127.0.0.1:{port}"
-        self.log_path = directory.with_name(f"{directory.name}-{name}.log")
         self.headers: dict[str, str] = {}
-        self.child: subprocess.Popen[bytes] | None = None
 
     def on(self, database: str) -> "Process":
         """Returns a view whose requests go to this database."""
@@ -55,30 +51,7 @@ class Process:
 
     def start(self, *flags: str, variables: Mapping[str, str] | None = None) -> None:
         settings = [f"{key}={value}" for key, value in (variables or {}).items()]
-        with self.log_path.open("ab") as log:
-            self.child = subprocess.Popen(
-                ["setpriv", "--pdeathsig", "KILL", "env", *settings, *self.command, *flags],
-                cwd=self.directory, env=environment(), stdin=subprocess.DEVNULL, stdout=log, stderr=log)
-
-    def is_running(self) -> bool:
-        return self.child is not None and self.child.poll() is None
-
-    def send(self, number: signal.Signals) -> None:
-        if self.child is not None:
-            self.child.send_signal(number)
-
-    def wait(self) -> int:
-        """Returns the exit code."""
-        assert self.child is not None
-        return self.child.wait(PATIENCE_S)
-
-    def kill(self) -> None:
-        if self.is_running():
-            self.send(signal.SIGKILL)
-            self.wait()
-
-    def log(self) -> str:
-        return self.log_path.read_text(errors="replace") if self.log_path.exists() else ""
+        self.launch([*commands.LEASH, "env", *settings, *self.command, *flags])
 
     def request(self, method: str, path: str, headers: Mapping[str, str] | None = None,
                 **options: Json) -> requests.Response:
@@ -96,12 +69,6 @@ class Process:
 
     def rows(self, sql: str, **fields: Json) -> Json:
         return self.call("POST", "/v1/query", json={"sql": sql, **fields})["rows"]
-
-    def is_ready(self) -> bool:
-        try:
-            return self.request("GET", "/readyz").ok
-        except requests.ConnectionError:
-            return False
 
 
 def transaction(*statements: str | Json) -> Json:
@@ -124,19 +91,19 @@ class Deployment:
         self.lock = (pathlib.Path(tempfile.gettempdir()) / f"quorate-ports-{first_port}.lock").open("a")
         fcntl.flock(self.lock, fcntl.LOCK_EX)
         if layout == "embedded":
-            commands = {"all": ["serve", "--data-dir", "."]}
+            words = {"all": ["serve", "--data-dir", "."]}
         elif layout == "joined":
-            commands = {name: ["serve", "--config", f"{name}/quorate.toml"] for name in ("n1", "n2", "n3")}
+            words = {name: ["serve", "--config", f"{name}/quorate.toml"] for name in ("n1", "n2", "n3")}
         else:
             names = {"processes": ["n1", "n2", "n3"], "witness": ["n1", "n2", "w1"], "shared-witness": ["n1", "n2"]}
             peers = {name: f"127.0.0.1:{first_port + 5 + i}" for i, name in enumerate(names[layout])}
             common = ["--data-dir", ".", "--cluster", ",".join(f"{name}={peer}" for name, peer in peers.items())]
             if layout == "shared-witness":
                 common += ["--witness-lock", "shared"]
-            commands = {name: ["witness" if name == "w1" else "serve", "--node-id", name, "--peer-listen", peer,
+            words = {name: ["witness" if name == "w1" else "serve", "--node-id", name, "--peer-listen", peer,
                                *common] for name, peer in peers.items()}
         self.processes = {name: Process(name, directory, [str(binary), *command], first_port + i)
-                          for i, (name, command) in enumerate(commands.items())}
+                          for i, (name, command) in enumerate(words.items())}
         if layout == "joined":
             for process in self.processes.values():
                 process.url = process.url.replace("http:", "https:")
@@ -150,7 +117,7 @@ class Deployment:
 
     def first(self) -> Process:
         """Returns a process that runs and has data."""
-        return next(process for process in self.servers() if process.is_running())
+        return next(process for process in self.servers() if process.is_running)
 
     def log_in(self, token: str) -> None:
         for process in self.processes.values():
@@ -158,25 +125,25 @@ class Deployment:
 
     def client_variables(self) -> dict[str, str]:
         """Returns what a command needs to reach a cluster that has users."""
-        return {"QUORATE_URL": ",".join(process.url for process in self.servers() if process.is_running()),
+        return {"QUORATE_URL": ",".join(process.url for process in self.servers() if process.is_running),
                 "QUORATE_TOKEN": self.first().headers["Authorization"].removeprefix("Bearer "),
                 **({"QUORATE_CA": CA} if self.layout == "joined" else {})}
 
     def run(self, *words: str) -> str:
         """Returns the output of such a command."""
-        return subprocess.check_output([self.binary, *words], cwd=self.directory, stdin=subprocess.DEVNULL, text=True,
-                                       env=environment() | self.client_variables(), timeout=PATIENCE_S).strip()
+        environment = commands.environment(**self.client_variables())
+        return commands.run(self.binary, *words, cwd=self.directory, env=environment).stdout.strip()
 
     def start(self, *flags: str) -> None:
         """Starts what does not run, and waits until all is ready. A witness does not get the flags."""
         for process in self.processes.values():
-            if not process.is_running():
+            if not process.is_running:
                 process.start(*(flags if process in self.servers() else ()))
         self.wait_ready(*self.processes.values())
 
     def wait_ready(self, *processes: Process) -> None:
         def is_ready() -> bool:
-            assert all(process.is_running() for process in processes), self.logs()
+            assert all(process.is_running for process in processes), self.logs()
             return all(process.is_ready() for process in processes)
         self.wait_until(is_ready)
 
@@ -197,27 +164,24 @@ class Deployment:
                                     for server in self.servers()))
 
     def wait_until(self, condition: Callable[[], Found]) -> Found:
-        deadline = time.monotonic() + PATIENCE_S
-        while not (found := condition()):
-            assert time.monotonic() < deadline, self.logs()
-            time.sleep(POLL_S)
-        return found
+        return eventually(condition, self.logs)
 
     def stop(self) -> None:
-        running = [process for process in self.processes.values() if process.is_running()]
+        running = [process for process in self.processes.values() if process.is_running]
         for process in running:
-            process.send(signal.SIGTERM)
-        assert [process.wait() for process in running] == [0] * len(running), self.logs()
+            process.begin_to_terminate()
+        assert [process.wait_ended() for process in running] == [0] * len(running), self.logs()
 
     def kill(self) -> None:
         # Stopped first, so that none reacts to the end of another.
         for process in self.processes.values():
-            process.send(signal.SIGSTOP)
+            if process.is_running:
+                process.pause()
         for process in self.processes.values():
             process.kill()
 
     def logs(self) -> str:
-        return "\n".join(f"--- {name}\n{process.log()[-4000:]}" for name, process in self.processes.items())
+        return "\n".join(f"--- {name}\n{process.log_tail()}" for name, process in self.processes.items())
 
     def close(self) -> None:
         self.kill()

@@ -11,17 +11,18 @@ import json
 import pathlib
 import re
 import shutil
-import signal
-import subprocess
 import tarfile
 import tempfile
 import time
 
 import shop
-from deployment import BACKUPS, HISTORY_FLAGS, PORTS_PER_FIXTURE, Deployment, environment, transaction
+from deployment import BACKUPS, HISTORY_FLAGS, PORTS_PER_FIXTURE, Deployment, transaction
 from joined import STORED_DIRECTORY, move_settings
 from recording import Recording
 from volume_scenarios import volume_killed, volume_stopped
+
+from tests.harness.commands import environment, run
+from tests.harness.process import Process
 
 NOTES = """CREATE TABLE note (id INTEGER PRIMARY KEY, text); CREATE INDEX note_text ON note (lower(text));
 INSERT INTO note (text) SELECT 'Note ' || value FROM generate_series(1, 300); DELETE FROM note WHERE id % 7 = 0"""
@@ -97,7 +98,7 @@ def processes_killed(recording: Recording) -> None:
     recording.begin(with_users=True)
     cluster.wait_until(lambda: cluster.wait_settled()["leader"] == "n1")
     for name in ("n2", "n3"):
-        cluster[name].send(signal.SIGSTOP)
+        cluster[name].pause()
     lost = {**transaction("INSERT INTO reading VALUES ('never committed', 0)"), "timeout_ms": 300}
     assert cluster["n1"].request("POST", "/v1/transactions", json=lost).json()["outcome"] == "unknown"
     cluster.kill()
@@ -181,10 +182,9 @@ def write_through_killed_mount(cluster: Deployment) -> None:
     """It leaves its cache and its directory, and stays the owner of app.db."""
     words = ["mount", "mount", "--cache", "cache", "--exclusive", "--database", "app.db", "--",
              "sh", "-c", 'sqlite3 mount/app.db "$0" && echo written && sleep 600', NOTES]
-    with subprocess.Popen([cluster.binary, *words], cwd=cluster.directory, stdout=subprocess.PIPE,
-                          env=environment() | cluster.client_variables()) as mount:
-        assert mount.stdout is not None and mount.stdout.readline() == b"written\n"
-        mount.kill()
+    with Process(cluster.directory.with_name("mount.log"), cluster.directory,
+                 environment(**cluster.client_variables())) as mount:
+        mount.launch([cluster.binary, *words]).wait_for(lambda: "written" in mount.log().splitlines())
     cluster.wait_until(lambda: str(cluster.directory) not in pathlib.Path("/proc/self/mounts").read_text())
 
 
@@ -244,11 +244,11 @@ def main() -> None:
     parser.add_argument("first_port", type=int)
     parser.add_argument("names", nargs="*", help="only these fixtures")
     arguments = parser.parse_args()
-    options = subprocess.run([arguments.binary, "serve", "--help"], capture_output=True, text=True, check=True).stdout
+    options = run(arguments.binary, "serve", "--help").stdout
     target = pathlib.Path(__file__).with_name(arguments.commit)
     target.mkdir(exist_ok=True)
     scenarios = SCENARIOS + (HISTORY_SCENARIOS if "--webhook-hosts" in options else [])
-    commands = re.findall(r"^ +(\w+)  ", subprocess.check_output([arguments.binary, "--help"], text=True), re.MULTILINE)
+    commands = re.findall(r"^ +(\w+)  ", run(arguments.binary, "--help").stdout, re.MULTILINE)
     if "mount" in commands:
         scenarios.append(("joined", joined_killed))
     if "volume" in commands:

@@ -2,7 +2,6 @@
 
 import datetime
 import secrets
-import signal
 import time
 from collections.abc import Callable
 
@@ -76,11 +75,10 @@ class Recording:
         """Returns a function that takes the database of a killed node back to now, as a power failure may: only the
         log is synced with every write."""
         directory = self.cluster.directory / node
-        process.send(signal.SIGSTOP)
-        time.sleep(0.1)
+        process.pause()
         names = ("data.db", "data.db-wal", "data.db-state", "data.db-state-wal")
         files = {name: (directory / name).read_bytes() for name in names if (directory / name).exists()}
-        process.send(signal.SIGCONT)
+        process.resume()
 
         def lose_writes() -> None:
             for name, content in files.items():

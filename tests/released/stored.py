@@ -2,10 +2,12 @@
 
 import json
 import pathlib
-import subprocess
 
-from deployment import BINARY, Deployment, Json
+from deployment import Deployment, Json
 from joined import STORED_DIRECTORY, move_settings, redate_authority
+
+from tests.harness.commands import run
+from tests.harness.paths import BINARY
 
 HERE = pathlib.Path(__file__).parent
 # Such as "661975b/embedded_stopped".
@@ -20,7 +22,7 @@ def without_nodes(response: Json) -> Json:
 class Stored(Deployment):
     def __init__(self, fixture: str, directory: pathlib.Path) -> None:
         directory.mkdir()
-        subprocess.run(["tar", "-xmf", HERE / f"{fixture}.tar.xz", "-C", directory], check=True)
+        run("tar", "-xmf", HERE / f"{fixture}.tar.xz", "-C", directory)
         self.manifest = json.loads((directory / "manifest.json").read_text())
         super().__init__(BINARY, directory, self.manifest["layout"], self.manifest["first_port"])
         if self.layout == "joined":

@@ -1,11 +1,9 @@
 """An older cluster passes its compatibility on to new nodes, and records it once the way back has ended."""
 
-import time
 from collections.abc import Callable
 from typing import Any
 
 import pytest
-from deployment import PATIENCE_S
 from test_stored_data import VERSIONS, check_restored
 
 
@@ -19,10 +17,7 @@ def test_the_release_outlives_the_files_that_showed_it(unpack: Callable[[str], A
         note.unlink()
     cluster.start()
     cluster.wait_settled()
-    deadline = time.monotonic() + PATIENCE_S
-    while not all(note.exists() for note in notes):
-        assert time.monotonic() < deadline
-        time.sleep(0.1)
+    cluster.wait_until(lambda: all(note.exists() for note in notes))
 
     changed = cluster.first().call("PUT", "/v1/settings/max-statements", json={"value": "500"})
     assert "cannot go back" in changed["warnings"][-1]

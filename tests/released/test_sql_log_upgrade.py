@@ -5,11 +5,12 @@ import pathlib
 import shutil
 import signal
 import sqlite3
-import subprocess
 
 import pytest
 import requests
-from deployment import BINARY, PATIENCE_S, ROOT
+
+from tests.harness.commands import quorate, run
+from tests.harness.paths import ROOT
 
 # Every nth step is tried; 1 tries all of them.
 STRIDE = int(os.environ.get("QUORATE_KILL_STRIDE", "4"))
@@ -20,8 +21,7 @@ UPGRADED = "is upgraded from Quorate 0.1"
 @pytest.fixture(scope="module")
 def die_at_call(tmp_path_factory):
     library = tmp_path_factory.mktemp("shim") / "die_at_call.so"
-    subprocess.run(["clang-19", "-shared", "-fPIC", "-o", library, ROOT / "tests/api/die_at_call.c", "-ldl"],
-                   check=True)
+    run("clang-19", "-shared", "-fPIC", "-o", library, ROOT / "tests/api/die_at_call.c", "-ldl")
     return library
 
 
@@ -35,10 +35,10 @@ def test_a_node_may_be_killed_before_any_sync_or_rename(unpack, die_at_call, fix
         for process in cluster.processes.values():
             fatal = {"LD_PRELOAD": str(die_at_call), "DIE_AT_CALL": str(step)}
             process.start(variables=fatal if process is victim else None)
-        cluster.wait_until(lambda victim=victim: not victim.is_running() or victim.is_ready())
+        cluster.wait_until(lambda victim=victim: not victim.is_running or victim.is_ready())
         was_upgraded = victim.log().count(UPGRADED) == (3 if name == "all" else 1)
         victim.kill()
-        assert victim.wait() == -signal.SIGKILL
+        assert victim.wait_ended() == -signal.SIGKILL
         cluster.start()
         cluster.check_all()
         if was_upgraded:
@@ -162,7 +162,7 @@ def test_bad_files_are_refused_and_left_as_they_were(unpack, spoil, said):
     before = files_of(cluster)
     server = cluster["all"]
     server.start()
-    assert server.wait() in (1, 2)
+    assert server.wait_ended() in (1, 2)
     for part in ["node n3", "Nothing was changed", *said]:
         assert part in server.log()
     assert files_of(cluster) == before
@@ -175,9 +175,8 @@ def test_bad_files_are_refused_and_left_as_they_were(unpack, spoil, said):
 def test_recover_asks_for_the_upgrade_first(unpack):
     cluster = unpack("2aa78ee/embedded_killed")
     before = files_of(cluster)
-    done = subprocess.run([BINARY, "recover", "--data-dir", cluster.directory, "--keep", "n2", "--yes"],
-                          capture_output=True, text=True, timeout=PATIENCE_S, check=False)
-    assert done.returncode == 1 and "was written by Quorate 0.1. Upgrade it first" in done.stderr
+    done = quorate("recover", "--data-dir", cluster.directory, "--keep", "n2", "--yes", status=1)
+    assert "was written by Quorate 0.1. Upgrade it first" in done.stderr
     assert files_of(cluster) == before
 
 
@@ -187,7 +186,7 @@ def test_too_few_logs_are_refused(unpack):
         shutil.rmtree(cluster.directory / node)
     before = files_of(cluster)
     cluster["all"].start()
-    assert cluster["all"].wait() == 1
+    assert cluster["all"].wait_ended() == 1
     assert "needs the logs of a majority of the 3 nodes" in cluster["all"].log()
     assert files_of(cluster) == before
 

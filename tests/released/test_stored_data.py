@@ -1,11 +1,11 @@
 """Today's binary opens what earlier releases stored. Only the API is asked, so no test depends on today's formats."""
 
-import subprocess
-
 import pytest
 import shop
-from deployment import BINARY, PATIENCE_S, environment
 from stored import FIXTURES
+
+from tests.harness.commands import quorate
+from tests.harness.paths import BINARY
 
 VERSIONS = {"2aa78ee": "0.1", "661975b": "0.2", "de06dacc": "0.3", "fde1d31b": "0.4", "9703e153": "0.5"}
 
@@ -77,10 +77,7 @@ def test_a_downloaded_backup_can_be_restored(unpack, fixture):
 
 
 def run(cluster, *arguments):
-    done = subprocess.run([BINARY, *arguments], cwd=cluster.directory, env=environment(), capture_output=True,
-                          text=True, timeout=PATIENCE_S, check=False)
-    assert done.returncode == 0, done.stderr
-    return done.stdout
+    return quorate(*arguments, cwd=cluster.directory).stdout
 
 
 def check_restored(cluster, rows, *target):

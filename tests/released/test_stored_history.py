@@ -4,9 +4,11 @@ import sys
 
 import pytest
 import shop
-from deployment import HISTORY_FLAGS, ROOT
+from deployment import HISTORY_FLAGS
 from stored import FIXTURES
 from test_stored_data import check_restored, run
+
+from tests.harness.paths import ROOT
 
 sys.path.append(str(ROOT / "tests/api"))
 
