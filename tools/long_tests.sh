@@ -78,32 +78,45 @@ command_fuzz_api() {
 }
 
 command_released() {
-  local release binary servers=()
+  local release creator binary releases=(2aa78ee 661975b de06dacc fde1d31b "$LAST_RELEASE") servers=()
+  [[ ${1:--} == -* ]] || releases=("$1")
   setup
-  build release quorate
+  build release quorate sqlite_shared
   [[ ${1:-} == 2aa78ee ]] || { install_for_group api; start_postgres; }
   install_for_group sdk
-  for release in 2aa78ee 661975b de06dacc "$LAST_RELEASE"; do
-    # A build takes a quarter of an hour, so --changed does without the older ones that are missing.
-    if [[ $release == "$LAST_RELEASE" || -x $(kept_release "$release") ||
-      ($* != *--changed* && ${1:-$release} == "$release") ]]; then
-      binary=$(release_binary "$release")
-      servers+=("--server=$release=$binary")
+  if [[ ${releases[*]} == *9703e153* ]]; then
+    install_for_group mount
+    install_for_group volume
+  fi
+  for release in "${releases[@]}"; do
+    # A build takes a quarter of an hour, so with --changed, 0.4 stands in for the older ones that are missing.
+    creator=$release
+    if [[ $* == *--changed* && $release =~ ^(2aa78ee|661975b|de06dacc)$ && ! -x $(kept_release "$release") ]]; then
+      creator=fde1d31b
     fi
+    binary=$(release_binary "$creator")
+    servers+=("--server=$creator=$binary")
   done
   /usr/bin/python3 -m tools.released "$@" "${servers[@]}"
 }
 
-# upgrades [REF]: from the last release, or from 0.2 or 0.3.
+# upgrades [REF]: from the last release, or from 0.2, 0.3 or 0.4.
 command_upgrades() {
-  local release=${1:-$LAST_RELEASE} binary tests=(test_rolling_upgrade.py)
+  local release=${1:-$LAST_RELEASE} binary file tests=(cluster/test_rolling_upgrade.py)
   setup
   build release quorate
   binary=$(release_binary "$release")
-  [[ $release != 661975b* ]] || tests=(test_previous_release.py)
-  [[ $release != de06dacc* ]] || tests+=(test_databases_upgrade.py)
-  QUORATE_LAST_RELEASE=$binary QUORATE_PREVIOUS=$binary /usr/bin/python3 -m pytest -q -s -p no:cacheprovider \
-    "${tests[@]/#/tests/cluster/}"
+  case $release in
+    661975b*) tests=(cluster/test_previous_release.py) ;;
+    de06dacc*) tests+=(cluster/test_first_volume.py cluster/test_databases_upgrade.py) ;;
+    fde1d31b*) tests+=(cluster/test_first_volume.py mount/test_upgrade_under_mount.py) ;;
+    *) tests+=(mount/test_upgrade_under_mount.py volume/test_upgrade_under_host.py) ;;
+  esac
+  # One at a time, since each group has a conftest.py of its own.
+  for file in "${tests[@]}"; do
+    QUORATE_LAST_RELEASE=$binary QUORATE_PREVIOUS=$binary /usr/bin/python3 -m pytest -q -s -p no:cacheprovider \
+      --timeout "$TEST_TIMEOUT_S" "tests/$file"
+  done
 }
 
 command_generators() {

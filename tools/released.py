@@ -1,4 +1,4 @@
-"""Runs the tests of earlier releases' API and clients on today's binary, in clusters that the release has created.
+"""Runs the tests of earlier releases on today's binary, in clusters that the release has created.
 
 A test may fail only if tests/released_exceptions.toml says why, and then it must fail. One that could only fail by
 waiting for its timeout, that would spoil the next one, or that only checks the release's own documents, is marked with
@@ -21,20 +21,25 @@ from tools.new_files import NoHistoryError, require_commit
 from tools.released_repairs import repair_tests
 
 # Each release with its version, the oldest first.
-RELEASES = {"2aa78ee": "0.1", "661975b": "0.2", "de06dacc": "0.3", "fde1d31b": "0.4"}
-# The names of the clients' tests begin with this.
-CLIENTS = "sdk/"
+RELEASES = {"2aa78ee": "0.1", "661975b": "0.2", "de06dacc": "0.3", "fde1d31b": "0.4", "9703e153": "0.5"}
+# The last release whose clusters record no `compatibility`, and so can pass for those of an earlier one.
+STAND_IN = "fde1d31b"
+# The groups of tests, each with the first release whose tests are run. Outside `api`, names begin with the group.
+GROUPS = {"api": "0.1", "sdk": "0.1", "mount": "0.5", "volume": "0.5"}
+# These measure, inject faults or upgrade. They say nothing about programs that were written against the release.
+NOT_RUN = ("mount/test_mount_bench.py", "mount/test_mount_chaos.py", "mount/test_upgrade_under_mount.py",
+           "volume/test_volume_chaos.py")
 # With --changed, these stand for the tests of a release's clients.
-SOME_CLIENT_TESTS = [f"{CLIENTS}test_clients.py::test_{name}" for name in
+SOME_CLIENT_TESTS = [f"sdk/test_clients.py::test_{name}" for name in
                      ("values_are_exact", "a_write_whose_response_is_lost_is_not_done_again")]
 # Of the generated clients, only this one rejects added fields.
-SOME_CLIENT_TESTS.append(f"{CLIENTS}test_sdk.py::test_the_example_works_and_survives_the_loss_of_the_leader[go]")
+SOME_CLIENT_TESTS.append("sdk/test_sdk.py::test_the_example_works_and_survives_the_loss_of_the_leader[go]")
 EXCEPTIONS = Path("tests/released_exceptions.toml")
 PLUGINS = (Path("tests/live_directories.py"), Path("tests/released_clusters.py"))
 TIMEOUT_S = 3600
 TEST_TIMEOUT_S = 600
 # A test of 661975b stops the commits of the PostgreSQL server that all share.
-WORKERS = {"2aa78ee": 2, "661975b": 1, "de06dacc": 2, "fde1d31b": 2}
+WORKERS = {"2aa78ee": 2, "661975b": 1, "de06dacc": 2, "fde1d31b": 2, "9703e153": 2}
 # With this line, a release's tests reject every field that its openapi.yaml does not name. test_added_fields.py
 # covers the clients that do.
 CLOSES_SCHEMAS = 'schema.setdefault("additionalProperties", False)'
@@ -62,33 +67,52 @@ def unpack(release: str, tree: Path) -> None:
     contract.write_text(contract.read_text().replace(CLOSES_SCHEMAS, "pass"))
 
 
+def groups_of(release: str) -> list[str]:
+    return [group for group, first in GROUPS.items() if first <= RELEASES[release]]
+
+
+def name_in(group: str, test: str) -> str:
+    return f"{group}/{test}" if group in GROUPS.keys() - {"api"} else test
+
+
 def tests_of_its_own(release: str, tree: Path) -> list[str]:
-    """Returns the tests that neither today's tree nor a later release has as they were."""
+    """Returns the tests that neither today's tree nor a later release has as they were, and some of its clients."""
     with tempfile.TemporaryDirectory() as scratch:
         later = [Path(scratch, name) for name in list(RELEASES)[list(RELEASES).index(release) + 1 :]]
         for path in later:
             unpack(path.name, path)
-        return changed_tests(tree, [Path.cwd(), *later])
+        own = [name_in(group, test) for group in groups_of(release) if group != "sdk"
+               for test in changed_tests(tree, [*later, Path.cwd()], group)]
+    return own + (SOME_CLIENT_TESTS if (tree / "clients").exists() else [])
+
+
+def choose_tests(release: str, tree: Path, files: list[str], only_changed: bool) -> list[str]:
+    if only_changed:
+        chosen = [test for test in tests_of_its_own(release, tree) if not files or test.split("::")[0] in files]
+    else:
+        chosen = files or [name_in(group, file.name) for group in groups_of(release)
+                           for file in sorted(tree.glob(f"tests/{group}/test_*.py"))]
+    skipped = read_exceptions(release, is_skipped=True)
+    return [test for test in chosen if test not in skipped and not test.startswith(NOT_RUN)]
 
 
 def creator_of(release: str, servers: dict[str, str]) -> dict[str, str]:
     """Returns the variables of released_clusters.py."""
     if release in servers:
         return {"RELEASED_CREATOR": servers[release]}
-    last = list(RELEASES)[-1]
-    print(f"{release}: its server is not built, so {last} creates the clusters, marked as from {RELEASES[release]}")
-    return {"RELEASED_CREATOR": servers[last], "RELEASED_NOTE": RELEASES[release]}
+    print(f"{release}: its server is not built, so {STAND_IN} creates the clusters, marked as from {RELEASES[release]}")
+    return {"RELEASED_CREATOR": servers[STAND_IN], "RELEASED_NOTE": RELEASES[release]}
 
 
 def path_of(test: str) -> str:
-    return f"tests/{test}" if test.startswith(CLIENTS) else f"tests/api/{test}"
+    return f"tests/{test}" if test.partition("/")[0] in GROUPS else f"tests/api/{test}"
 
 
 def read_outcomes(report: Path) -> Outcomes:
     outcomes = Outcomes()
     for case in ElementTree.parse(report).iter("testcase"):
         package, _, module = case.get("classname", "").rpartition(".")
-        name = f"{CLIENTS if package.endswith('sdk') else ''}{module}.py::{case.get('name')}"
+        name = name_in(package.rpartition(".")[2], f"{module}.py::{case.get('name')}")
         if problems := case.findall("failure") + case.findall("error"):
             outcomes.failed[name] = problems[0].get("message", "").partition("\n")[0]
         else:
@@ -118,16 +142,9 @@ def judge(outcomes: Outcomes, exceptions: set[str], files: list[str]) -> list[st
 def check_release(release: str, files: list[str], only_changed: bool, variables: dict[str, str]) -> bool:
     tree = Path("build/released", release).resolve()
     unpack(release, tree)
-    if only_changed:
-        own = tests_of_its_own(release, tree) + (SOME_CLIENT_TESTS if (tree / "clients").exists() else [])
-        chosen = [test for test in own if not files or test.split("::")[0] in files]
-    else:
-        chosen = files or [group + file.name for group in ("", CLIENTS)
-                           for file in sorted((tree / path_of(group)).glob("test_*.py"))]
-    chosen = [test for test in chosen if test not in read_exceptions(release, is_skipped=True)]
+    chosen = choose_tests(release, tree, files, only_changed)
     # Each group has a conftest.py of its own.
-    groups = {group: [test for test in chosen if path_of(test).startswith(f"tests/{group}/")]
-              for group in ("api", "sdk")}
+    groups = {group: [test for test in chosen if path_of(test).startswith(f"tests/{group}/")] for group in GROUPS}
     results = [check_group(release, group, tests, variables) for group, tests in groups.items() if tests]
     if not results:
         print(f"{release}: none of its tests has changed")
@@ -138,10 +155,10 @@ def check_group(release: str, group: str, files: list[str], variables: dict[str,
     exceptions = read_exceptions(release)
     tree = Path("build/released", release).resolve()
     log, report = tree.with_suffix(f".{group}.log"), tree / f"build/{group}.xml"
-    print(f"{release}: running its tests/{group}, see {os.path.relpath(log)}", flush=True)
+    print(f"{release}: running {len(files)} tests or files of tests/{group}, see {os.path.relpath(log)}", flush=True)
     tests = list(map(path_of, files))
     command = [sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", "--rootdir=.", f"--junitxml={report}"]
-    command += [f"--timeout={TEST_TIMEOUT_S}", f"--numprocesses={WORKERS[release] if group == 'api' else 0}"]
+    command += [f"--timeout={TEST_TIMEOUT_S}", f"--numprocesses={0 if group == 'sdk' else WORKERS[release]}"]
     command += ["--dist=loadfile", "--durations=20", *(word for plugin in PLUGINS for word in ("-p", plugin.stem))]
     command += [f"--deselect={path_of(name)}" for name in read_exceptions(release, is_skipped=True)]
     environment = {**os.environ, **variables}
@@ -168,7 +185,7 @@ def check_group(release: str, group: str, files: list[str], variables: dict[str,
 def main() -> int:
     parser = argparse.ArgumentParser(prog="./dev released", description=__doc__)
     parser.add_argument("release", nargs="?", choices=RELEASES, help="default: each in turn")
-    parser.add_argument("files", nargs="*", metavar="FILE", help="such as test_rows.py, or sdk/test_clients.py")
+    parser.add_argument("files", nargs="*", metavar="FILE", help="such as test_rows.py, or volume/test_cache.py")
     parser.add_argument("--changed", action="store_true", help="only tests that differ from all later ones")
     parser.add_argument("--server", action="append", required=True, metavar="RELEASE=PATH", help="./dev adds these")
     arguments = parser.parse_args()

@@ -3,7 +3,7 @@
 source tools/build.sh
 source tools/releases.sh
 
-readonly LAST_RELEASE=fde1d31b  # .ci/run names it too
+readonly LAST_RELEASE=9703e153
 readonly SANITIZER_PACKAGES=(libclang-rt-19-dev llvm-19)
 readonly USUAL_PACKAGES=(
   python3 python3-{jsonschema,prometheus-client,pytest,pytest-timeout,pytest-xdist,requests,yaml} fuse3

@@ -7,7 +7,8 @@ import pytest
 import processes
 
 # These need the binary of another release, which `./dev upgrades` builds.
-collect_ignore = [] if "QUORATE_PREVIOUS" in os.environ else ["test_previous_release.py", "test_databases_upgrade.py"]
+collect_ignore = [] if "QUORATE_PREVIOUS" in os.environ else [
+    "test_previous_release.py", "test_databases_upgrade.py", "test_first_volume.py"]
 
 
 def clusters_of(request):

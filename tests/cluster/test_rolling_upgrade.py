@@ -136,41 +136,6 @@ def test_both_releases_keep_one_history_while_tables_move(make_cluster: Any, las
         assert [version["after"]["body"] for version in versions.json()["versions"]] == ["late", "early"]
 
 
-def test_the_first_volume_waits_for_every_node(make_cluster: Any, last_release: pathlib.Path) -> None:
-    cluster = start_all(make_cluster(flags=PATIENT, start=False), [BINARY, BINARY, last_release])
-    old, new = cluster["n3"], cluster["n2"]
-
-    def create() -> Any:
-        return new.session.post(new.url + "/db/files/v1/volume?timeout_ms=2000", data=bytes(2), timeout=60,
-                                headers={"Content-Type": "application/octet-stream"})
-
-    assert wait_until(lambda: new.request("PUT", "/v1/databases/files", {}).status_code in (201, 409), PATIENCE_S)
-    for leader, refusal in ((old, "The leader runs an earlier release"), (new, "Node n3 runs an earlier one")):
-        def is_refused(name: str = leader.name, words: str = refusal) -> bool:
-            new.request("POST", "/v1/cluster/leader", {"node": name})
-            response = create()
-            assert not response.ok
-            return words in response.text and new.request("GET", "/v1/volumes").json().get("volumes") == []
-        assert wait_until(is_refused, PATIENCE_S)
-    upgrade(cluster, old)
-    assert wait_until(lambda: create().ok, PATIENCE_S)
-    cluster.check_equal()
-
-    assert old.terminate() == 0
-    old.binary = last_release
-    cluster.start_node(old)
-    assert old.wait_ended() not in (None, 0)
-    old.binary = BINARY
-    cluster.start_node(old)
-    cluster.wait_ready(old)
-    cluster.check_equal()
-
-    late = cluster.add_stranger("n4")
-    late.binary = last_release
-    late.start(late.command("--join", new.peer))
-    late.wait_log("cannot store this cluster's volumes")
-
-
 def test_a_cluster_goes_back_with_its_backup(make_cluster: Any, last_release: pathlib.Path,
                                              tmp_path: pathlib.Path) -> None:
     place = tmp_path / "backups"

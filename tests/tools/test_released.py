@@ -7,8 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tools.changed_tests import changed_tests
-from tools.released import EXCEPTIONS, RELEASES, judge, read_outcomes, unpack
+from tools.released import EXCEPTIONS, RELEASES, choose_tests, creator_of, judge, path_of, read_outcomes, unpack
 from tools.released_repairs import REPAIRS, RepairError, releases_of, repair_tests
 
 TESTS = """
@@ -63,41 +62,26 @@ def test_each_repair_names_releases():
     assert all(set() < set(releases_of(repair)) <= set(RELEASES) for repair in REPAIRS.iterdir())
 
 
-@pytest.mark.parametrize("release", RELEASES)
+@pytest.mark.parametrize("release", sorted({release for each in REPAIRS.iterdir() for release in releases_of(each)}))
 def test_the_repairs_fit_their_release_and_no_other_text(tmp_path, release):
     unpack(release, tmp_path)
     with pytest.raises(RepairError, match=f"does not fit {release}"):
         repair_tests(release, tmp_path)
 
 
-RELEASED = {
-    "tests/api/conftest.py": "class Server:\n  def start(self): 'start'\ndef server(): Server()",
-    "tests/api/helper.py": "LIMIT = 1\nOTHER = 2",
-    "tests/api/test_a.py": "from helper import LIMIT\ndef test_plain(): pass\ndef test_helper(): LIMIT\n"
-                           "def test_fixture(server): 0\ndef test_page(): ROOT / 'page.md'",
-    "page.md": "words",
-}
+def test_each_group_has_names_and_paths_of_its_own(tmp_path):
+    for file in ("api/test_a.py", "volume/test_a.py", "volume/test_volume_chaos.py", "cluster/test_a.py"):
+        (tmp_path / "tests" / file).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / "tests" / file).touch()
+    assert choose_tests("fde1d31b", tmp_path, [], only_changed=False) == ["test_a.py"]
+    chosen = choose_tests("9703e153", tmp_path, [], only_changed=False)
+    assert list(map(path_of, chosen)) == ["tests/api/test_a.py", "tests/volume/test_a.py"]
+    report = tmp_path / "report.xml"
+    report.write_text('<testsuite><testcase classname="tests.volume.test_a" name="test_b"/></testsuite>')
+    assert read_outcomes(report).passed == {"volume/test_a.py::test_b"}
 
 
-def write_tree(tree, old="", new=""):
-    (tree / "tests/api").mkdir(parents=True)
-    for name, text in RELEASED.items():
-        (tree / name).write_text(text.replace(old, new))
-    return tree
-
-
-@pytest.mark.parametrize(("old", "new", "changed"), [
-    ("pass", "pass  # a comment\ndef test_new(): 1", ""),
-    ("OTHER = 2", "OTHER = 3", ""),
-    ("'start'", "'start'\n  def stop(self): 1", ""),
-    ("pass", "assert 1", "plain"),
-    ("test_plain", "test_renamed", "plain"),
-    ("LIMIT = 1", "LIMIT = 2", "helper"),
-    ("'start'", "'begin'", "fixture"),
-    ("words", "other words", "page"),
-    ("Server()", "Server()\n@fixture(autouse=True)\ndef setting(): 1", "plain helper fixture page"),
-])
-def test_only_tests_that_a_later_tree_runs_unchanged_are_left_out(tmp_path, old, new, changed):
-    released, present = write_tree(tmp_path / "released"), write_tree(tmp_path / "present", old, new)
-    assert changed_tests(released, [present]) == [f"test_a.py::test_{name}" for name in changed.split()]
-    assert changed_tests(released, [present, write_tree(tmp_path / "next")]) == []
+def test_only_a_release_that_records_no_compatibility_stands_in_for_an_earlier_one():
+    servers = {"fde1d31b": "four", "9703e153": "five"}
+    assert creator_of("de06dacc", servers) == {"RELEASED_CREATOR": "four", "RELEASED_NOTE": "0.3"}
+    assert creator_of("9703e153", servers) == {"RELEASED_CREATOR": "five"}

@@ -2,11 +2,14 @@
 
 import contextlib
 import itertools
+import os
 
 import pytest
 from volumes import Cluster, Connection, Host, urls_of
 
 NUMBERS = itertools.count()
+# It needs the binary of the last release, which `./dev test volume` and `./dev upgrades` build.
+collect_ignore = [] if "QUORATE_LAST_RELEASE" in os.environ else ["test_upgrade_under_host.py"]
 
 
 @pytest.fixture(scope="session")
