@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "core/runtime/task_end.hpp"
+#include "core/util/waiting.hpp"
 
 namespace quorate {
 namespace {
@@ -73,12 +74,15 @@ TEST_CASE("when too many tasks take long, those that have run for longest are as
   std::future<int> result = done.get_future();
   const bool is_done = result.wait_for(kPoolTimeout) == std::future_status::ready;
   CHECK(is_done);
-  if (is_done) CHECK(result.get() < 200);
+  // All had started by then, and the pool keeps at most 64 of them beside its threads.
+  const int ended_by_then = is_done ? result.get() : 0;
+  CHECK(ended_by_then >= 200 - 64 - 2);
+  CHECK(ended_by_then < 200);
   is_over = true;
   pool.stop();
 }
 
-TEST_CASE("the pool runs each task once, drops what waits when it stops, and knows the time") {
+TEST_CASE("the pool runs each task once, and knows the time") {
   GrowingPool pool({.name = "pool", .threads = 2});
   std::atomic<int> runs = 0;
   std::promise<void> all;
@@ -95,8 +99,31 @@ TEST_CASE("the pool runs each task once, drops what waits when it stops, and kno
   REQUIRE(fired.wait_for(kPoolTimeout) == std::future_status::ready);
   CHECK(fired.get() >= when);
   pool.stop();
-  pool.post([&] { ++runs; });
   CHECK(runs == 1'000);
+}
+
+TEST_CASE("a pool that stops finishes the running task, and drops all others") {
+  GrowingPool pool({.name = "pool", .patience = std::chrono::hours(1)});
+  const auto drops_new_tasks = [&pool] {
+    const auto held = std::make_shared<int>();
+    pool.post([held] {});
+    return held.use_count() == 1;
+  };
+  std::promise<void> started;
+  bool has_seen_stop = false;
+  pool.post([&] {
+    started.set_value();
+    has_seen_stop = poll_until(SteadyTime::clock::now() + kPoolTimeout,
+                               std::chrono::milliseconds(1), drops_new_tasks);
+  });
+  REQUIRE(started.get_future().wait_for(kPoolTimeout) == std::future_status::ready);
+  const auto runs = std::make_shared<int>(0);
+  pool.post([runs] { ++*runs; });
+  pool.post_at(pool.now_us() + to_us(std::chrono::hours(1)), [runs] { ++*runs; });
+  pool.stop();
+  CHECK(has_seen_stop);
+  CHECK(*runs == 0);
+  CHECK(runs.use_count() == 1);
 }
 
 }  // namespace
