@@ -8,6 +8,9 @@ target_link_libraries(engine_main PUBLIC doctest::doctest PRIVATE quorate_engine
 target_compile_options(doctest_main PRIVATE ${OPTIONS_OF_COLD})
 target_compile_options(engine_main PRIVATE ${OPTIONS_OF_COLD})
 
+add_library(idle_clock STATIC idle_clock.cpp)
+target_link_options(idle_clock INTERFACE LINKER:--wrap=pthread_cond_clockwait)
+
 file(GLOB groups CONFIGURE_DEPENDS */CMakeLists.txt)
 foreach(group ${groups})
   get_filename_component(folder ${group} DIRECTORY)

@@ -1,7 +1,6 @@
 # Whole clusters on real SQLite files, in one process.
 add_executable(cluster_tests embedded_cluster_test.cpp files_test.cpp distrusted_copies_test.cpp harness.cpp)
-target_link_libraries(cluster_tests PRIVATE engine_main quorate_server SQLiteCpp)
-target_compile_definitions(cluster_tests PRIVATE "QUORATE_SANITIZERS=\"${QUORATE_SANITIZE}\"")
+target_link_libraries(cluster_tests PRIVATE engine_main idle_clock quorate_server SQLiteCpp)
 
 # Takes the place of this release in test_upgrades.py, and is replaced by it.
 if(NOT QUORATE_SANITIZE)

@@ -3,11 +3,11 @@
 
 #include <algorithm>
 #include <atomic>
-#include <string_view>
 #include <thread>
 
 #include "core/storage/file_log_store.hpp"
 #include "tests/cluster/harness.hpp"
+#include "tests/idle_clock.hpp"
 
 namespace quorate {
 namespace {
@@ -139,7 +139,7 @@ TEST_CASE("without a majority nothing is written, and the client is told so in t
                           std::chrono::milliseconds(800));
   REQUIRE_FALSE(lost);
   CHECK(std::chrono::steady_clock::now() - begin < std::chrono::seconds(5));
-  std::this_thread::sleep_for(std::chrono::seconds(1));
+  testing::IdleClock::let_pass(std::chrono::seconds(1));
   // However long there has been no leader, a request waits for one until its own deadline.
   const auto time = 2 * cluster->config().timing.election_timeout;
   const auto patient = std::chrono::steady_clock::now();
@@ -223,6 +223,8 @@ TEST_CASE("every query is answered, also those that wait in a node that stops") 
         });
   }
   cluster->stop_node("n2");
+  // An interrupted query is tried again after a pause, and only then refused.
+  testing::IdleClock::let_pass(std::chrono::milliseconds(200));
   CHECK(answered + refused == kQueries);
 }
 
@@ -236,19 +238,16 @@ TEST_CASE("a row is read at once by its key, and what could take long or has to 
   auto answer = coordinator.try_fast_query(
       point, {.consistency = ReadConsistency::leader, .min_index = written->index});
   CHECK_FALSE(answer);
-  // On a busy machine, this may take several attempts.
+  // A query counts as short once it has been timed.
   for (int i = 0; i < 1'000 && !answer; ++i) {
     REQUIRE(read_integer(*cluster, point.sql, ReadConsistency::leader));
     answer = coordinator.try_fast_query(
         point, {.consistency = ReadConsistency::leader, .min_index = written->index});
   }
-  // Under a sanitizer, even this query may be too slow to count as short.
-  if (answer || std::string_view(QUORATE_SANITIZERS).empty()) {
-    REQUIRE(answer);
-    REQUIRE(*answer);
-    CHECK((*answer)->result.rows == std::vector<Row>{{std::int64_t{10}}});
-    CHECK((*answer)->result.index >= written->index);
-  }
+  REQUIRE(answer);
+  REQUIRE(*answer);
+  CHECK((*answer)->result.rows == std::vector<Row>{{std::int64_t{10}}});
+  CHECK((*answer)->result.index >= written->index);
 
   CHECK_FALSE(coordinator.try_fast_query(
       point, {.consistency = ReadConsistency::linearizable, .min_index = 0}));
@@ -277,15 +276,12 @@ TEST_CASE("a cluster of one and of two work as far as they can") {
 TEST_CASE(
     "the log is compacted once every database is durable, and the nodes start from what is left") {
   const TemporaryDirectory directory;
-  ClusterConfig config = config_in(directory);
-  // A busy disk must not cause elections here.
-  config.timing.election_timeout = std::chrono::seconds(3);
-  auto cluster = open_cluster(config);
+  auto cluster = open_cluster(config_in(directory));
   REQUIRE(write(*cluster, {"CREATE TABLE big (id INTEGER PRIMARY KEY, value BLOB)"}));
   for (int i = 0; i < 24; ++i) {
     REQUIRE(write(*cluster, {"INSERT INTO big (value) VALUES (randomblob(3000000))"}));
   }
-  std::this_thread::sleep_for(std::chrono::milliseconds(500));
+  testing::IdleClock::let_pass(std::chrono::milliseconds(500));
   REQUIRE(cluster->stop());
   for (const NodeConfig& node : cluster->config().nodes) {
     auto log = FileLogStore::open(node.log);

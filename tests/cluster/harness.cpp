@@ -10,9 +10,13 @@
 #include <thread>
 
 #include "core/util/waiting.hpp"
+#include "tests/idle_clock.hpp"
 
 namespace quorate {
 namespace {
+
+// No case of this program has an election or a timeout because the machine is slow.
+const testing::IdleClock kIdleClock;
 
 std::atomic<int> directories = 0;
 
@@ -27,7 +31,6 @@ Deadline after(std::chrono::milliseconds timeout) {
   return std::chrono::steady_clock::now() + timeout;
 }
 
-// Enough for a sanitizer on a busy machine.
 constexpr std::chrono::seconds kTimeout{60};
 
 std::string describe(const ClusterStatus& status) {

@@ -6,6 +6,7 @@
 
 #include "clients/volume/tree/local_patterns.hpp"
 #include "core/util/waiting.hpp"
+#include "tests/idle_clock.hpp"
 #include "tests/unit/clients/volume/tree_host.hpp"
 
 namespace quorate::volume {
@@ -149,7 +150,9 @@ TEST_CASE_FIXTURE(TwoTreeHosts, "after a volume is lost, a waiter returns only w
   auto waiter = std::async(std::launch::async, [&] { return first.shipper->confirm_ownership(); });
   CHECK(comes_true([&] { return first.has_failed.load(); }));
   CHECK(first.failure.is_volume_lost);
-  CHECK(waiter.wait_for(std::chrono::milliseconds(20)) == std::future_status::timeout);
+  const testing::IdleClock clock;
+  testing::IdleClock::let_pass(std::chrono::milliseconds(20));
+  CHECK(waiter.wait_for(std::chrono::seconds(0)) == std::future_status::timeout);
   first.shipper->release();
   CHECK(!waiter.get());
 }

@@ -10,6 +10,7 @@
 
 #include "core/storage/directory_lock.hpp"
 #include "core/storage/disk.hpp"
+#include "tests/idle_clock.hpp"
 
 namespace quorate {
 namespace {
@@ -65,12 +66,13 @@ TEST_CASE("a process that dies leaves the lock to others") {
   ::close(ready[1]);
 }
 
-TEST_CASE("a log waits for the process that had it and was just killed") {
+TEST_CASE_FIXTURE(testing::IdleClock,
+                  "a log waits for the process that had it and was just killed") {
   const Directory directory;
   auto held = DirectoryLock::try_take(kDirectory, "child");
   REQUIRE(held);
   const std::jthread system([&held] {
-    std::this_thread::sleep_for(std::chrono::milliseconds(100));
+    let_pass(std::chrono::milliseconds(100));
     held->reset();
   });
   CHECK(system_disk().lock_directory(kDirectory));

@@ -15,6 +15,7 @@ namespace {
 using namespace peer_test;
 
 struct Quiet {
+  IdleClock clock;
   LogCapture log;
 };
 
@@ -72,8 +73,9 @@ TEST_CASE_FIXTURE(
   }
 }
 
-TEST_CASE_FIXTURE(
-    Quiet, "a ping that is due when a large message is sent does not come between its parts") {
+// Pings must fall due while the threads work, so this case keeps the real time.
+TEST_CASE("a ping that is due when a large message is sent does not come between its parts") {
+  const LogCapture log;
   PeerOptions often{.self = hello_of("n1")};
   often.times.ping = Milliseconds(1);
   Process one(often);
@@ -147,7 +149,7 @@ TEST_CASE_FIXTURE(Quiet,
   CHECK_FALSE(one.endpoint->is_reachable("w"));
   three.endpoint->attach("w", witness);
   for (int i = 0; i < 1000 && !one.endpoint->is_reachable("w"); ++i)
-    std::this_thread::sleep_for(Milliseconds(5));
+    IdleClock::let_pass(Milliseconds(5));
   one.send("w", 2);
   CHECK(witness.wait_for(2));
   CHECK(one.observer.connected("n2") == 1);
@@ -171,13 +173,10 @@ TEST_CASE_FIXTURE(Quiet, "nodes of the same process reach each other without a c
 void check_single_connection(Process& one, Process& two) {
   REQUIRE(one.observer.wait_connected(two.node));
   REQUIRE(two.observer.wait_connected(one.node));
-  std::this_thread::sleep_for(Milliseconds(30));
+  IdleClock::let_pass(Milliseconds(30));
   CHECK(one.observer.connected(two.node) == 1);
   CHECK(two.observer.connected(one.node) == 1);
-  // On a busy machine, the other call may replace the connection only now, with its messages.
-  const bool talks_at_once = can_talk(one, two);
-  const bool is_replaced = one.observer.connections() + two.observer.connections() > 2;
-  CHECK((talks_at_once || (is_replaced && can_talk(one, two))));
+  CHECK(can_talk(one, two));
 }
 
 TEST_CASE_FIXTURE(Quiet, "two that call each other at once end with one connection") {
@@ -214,7 +213,7 @@ TEST_CASE_FIXTURE(Quiet, "a call is repeated until somebody is there") {
   }
   Process one("n1");
   one.endpoint->dial(address);
-  std::this_thread::sleep_for(Milliseconds(100));
+  IdleClock::let_pass(Milliseconds(100));
   PeerOptions options{.self = hello_of("n2")};
   options.port = static_cast<std::uint16_t>(std::stoi(address.substr(address.find(':') + 1)));
   Process two(std::move(options));
@@ -229,7 +228,7 @@ TEST_CASE_FIXTURE(Quiet,
   REQUIRE(two.observer.wait_connected("n1"));
   one.endpoint->dial("localhost:" + std::to_string(two.endpoint->port()));
   two.endpoint->dial("localhost:" + std::to_string(one.endpoint->port()));
-  std::this_thread::sleep_for(Milliseconds(300));
+  IdleClock::let_pass(Milliseconds(300));
   CHECK(one.observer.connections() == 1);
   CHECK(two.observer.connections() == 1);
   CHECK(can_talk(one, two));
@@ -289,7 +288,7 @@ TEST_CASE_FIXTURE(Quiet, "who is forgotten is disconnected and not called again"
   one.endpoint->forget("n2");
   CHECK(one.observer.wait_disconnected("n2"));
   CHECK(two.observer.wait_disconnected("n1"));
-  std::this_thread::sleep_for(Milliseconds(200));
+  IdleClock::let_pass(Milliseconds(200));
   CHECK_FALSE(one.endpoint->is_reachable("n2"));
   CHECK(one.observer.connections() == 1);
 }
@@ -315,10 +314,10 @@ TEST_CASE_FIXTURE(Quiet, "stopping with traffic under way is clean") {
   two->endpoint->stop();
   const std::size_t received = two->inbox.size();
   CHECK(one.inbox.wait_unreachable("n2"));
-  std::this_thread::sleep_for(Milliseconds(20));
-  CHECK(two->inbox.size() == received);
   one.endpoint->stop();
   stop = true;
+  IdleClock::let_pass(Milliseconds(20));
+  CHECK(two->inbox.size() == received);
 }
 
 }  // namespace

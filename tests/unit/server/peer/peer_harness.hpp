@@ -20,17 +20,13 @@
 #include "server/peer/peer_endpoint.hpp"
 #include "server/peer/peer_frame.hpp"
 #include "server/peer/peer_handshake.hpp"
+#include "tests/idle_clock.hpp"
 
 namespace quorate::peer_test {
 
+using testing::IdleClock;
 using Milliseconds = std::chrono::milliseconds;
 inline constexpr Milliseconds kTimeout{10'000};
-// ThreadSanitizer makes copying memory about ten times slower.
-#ifdef QUORATE_THREAD_SANITIZER
-inline constexpr int kSlowdown = 10;
-#else
-inline constexpr int kSlowdown = 1;
-#endif
 
 // Synchronizes access to what happened and lets a test wait for it.
 class Events {

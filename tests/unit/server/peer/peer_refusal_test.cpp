@@ -50,6 +50,7 @@ struct Pair {
     REQUIRE(one.observer.wait_connected("n3"));
   }
 
+  IdleClock clock;
   LogCapture log;
   Process one;
   Process two;
@@ -66,7 +67,7 @@ TEST_CASE("another cluster's node is refused, and both sides say why") {
   CHECK(pair.log.warnings(
             "refuses this node: Node n1 belongs to cluster c1 and node n3 to cluster c2.") == 1);
   // The stranger keeps trying, but the refusal is logged only once.
-  std::this_thread::sleep_for(Milliseconds(300));
+  IdleClock::let_pass(Milliseconds(300));
   CHECK(pair.log.warnings("is refused as a peer") == 1);
   CHECK(stranger.observer.connections() == 0);
   pair.check_undisturbed();
@@ -170,7 +171,7 @@ TEST_CASE("too many at once are closed without a word") {
   Pair pair({.handshakes = 2});
   RawClient first(pair.one.endpoint->port());
   RawClient second(pair.one.endpoint->port());
-  std::this_thread::sleep_for(Milliseconds(50));
+  IdleClock::let_pass(Milliseconds(50));
   CHECK(pair.answer_to("GET / HTTP/1.1\r\n\r\n").empty());
   pair.check_undisturbed();
 }
@@ -245,12 +246,12 @@ TEST_CASE("for a peer that does not read, little is kept, and then it is disconn
     }
   });
   const auto before = std::chrono::steady_clock::now();
-  // Far more than the limit and the kernel's buffers hold. Sending must still cost next to nothing.
+  // Far more than the limit and the kernel's buffers hold. Sending must not wait for the peer.
   for (Index i = 0; i < 5'000; ++i) pair.one.send("n3", i, 100'000);
+  CHECK(std::chrono::steady_clock::now() - before < short_times().stall);
   CHECK(pair.log.warnings(
             "messages to n3 are dropped: it takes messages more slowly than they come") == 1);
   CHECK(pair.log.warnings("it took nothing for 400 ms") == 1);
-  CHECK(std::chrono::steady_clock::now() - before < kSlowdown * kTimeout / 2);
   CHECK(pair.one.inbox.wait_unreachable("n3"));
   pair.check_undisturbed();
 }
