@@ -1,13 +1,12 @@
 """Where `quorate cluster init` makes a node listen, if a configuration file is there already."""
 
-import subprocess
 import tomllib
 
 import pytest
 
-from tests.harness.commands import LEASH, environment, run
+from tests.harness.commands import LEASH, run
 from tests.harness.paths import BINARY, ROOT
-from tests.harness.waiting import eventually
+from tests.harness.process import Process
 
 EXAMPLE = (ROOT / "config/quorate.example.toml").read_text()
 EXAMPLE_OF_0_4 = """# The address to serve HTTP on. On any but this machine's own, clients have to log in.
@@ -34,17 +33,10 @@ INIT = [*LEASH, "unshare", "--map-root-user", "--net", "sh", "-ec", """
     ('listen = "127.0.0.1:8080"', "--address 10.0.0.3 --listen 127.0.0.1:8080", "127.0.0.1:8080", "127.0.0.1:8080"),
 ], ids=["example", "former", "former_with_address", "former_with_option", "edited", "chosen", "confirmed"])
 def test_only_the_user_overrides_the_usual_address(tmp_path, text, options, listen, url):
-    config, log = tmp_path / "quorate.toml", tmp_path / "log"
+    config = tmp_path / "quorate.toml"
     config.write_text(text)
-    with log.open("w") as output:
-        node = subprocess.Popen([*INIT, *options.split()], cwd=tmp_path, env=environment(), stdout=output,
-                                stderr=output)
-    try:
-        eventually(lambda: "prints another" in log.read_text() or node.poll() is not None, log.read_text)
-    finally:
-        node.kill()
-        node.wait()
-    assert f"quorate cluster join https://{url} " in log.read_text()
+    with Process(tmp_path / "log", tmp_path).launch([*INIT, *options.split()]) as node:
+        assert f" https://{url} " in node.wait_log("quorate cluster join")
     assert tomllib.loads(config.read_text()).items() >= (tomllib.loads(text) | {"listen": listen}).items()
 
 
