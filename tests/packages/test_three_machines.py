@@ -33,7 +33,7 @@ def check_shown(shown, printed):
 
 
 def test_one_command_for_each_machine_and_two_to_replace_one(site):
-    init, join, check, replace = re.findall(r"^```sh\n(.*?)\n```", PAGE, re.DOTALL | re.MULTILINE)
+    init, _, join, check, replace = re.findall(r"^```sh\n(.*?)\n```", PAGE, re.DOTALL | re.MULTILINE)
     joins = site.init(init)
     check_shown(re.search(r"^```text\n(.*?)^```", PAGE, re.DOTALL | re.MULTILINE)[1], site["first"].log())
     check_shown(join, "\n".join(joins))
