@@ -234,6 +234,16 @@ install_applications() {
   install_tool pocketbase "$POCKETBASE" get_pocketbase
 }
 
+# The namespaces leave no mount or process behind, however the script ends.
+get_machine() { unshare --mount --pid --fork --kill-child tests/harness/machines/system.sh "$1/system" "$dependencies"; }
+
+# install_machine_system PACKAGE: what the machines of tests/harness/machines boot, before they install this package.
+install_machine_system() {
+  local dependencies
+  dependencies=$(dpkg-deb --field "$1" Depends)
+  install_tool machine "$(cat tests/harness/machines/system.sh - <<<"$dependencies" | sha256sum | cut -c 1-16)" get_machine
+}
+
 # What a test group needs besides the packages of all.
 install_for_group() {
   case $1 in
@@ -251,6 +261,10 @@ install_for_group() {
       install_sqlite_builds
       install_applications
       install_tool sqlite_ciphers "$SQLCIPHER3 $APSW_SQLITE3MC" get_sqlite_ciphers
+      ;;
+    machines)
+      ((EUID == 0)) || die "the group 'machines' needs root"
+      install_packages debootstrap iproute2 procps
       ;;
     image)
       install_packages buildah debootstrap
