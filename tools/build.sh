@@ -71,14 +71,10 @@ command_gcc() {
 
 # Leaves one package in build/packages.
 command_package() {
-  [[ $* == "" || $* == --test ]] || die "usage: ./dev package [--test]"
+  (($# == 0)) || die "usage: ./dev package. To test the package, run ./dev test machines"
   rm -rf build/packages
   build_package "$PWD/build/packages"
   ls build/packages/*.deb
-  if [[ ${1:-} == --test ]]; then
-    install_packages debootstrap iproute2
-    tests/packages/installed.sh build/packages/*.deb
-  fi
 }
 
 command_docs() {

@@ -10,10 +10,10 @@ readonly USUAL_PACKAGES=(
 )
 readonly USUAL_GROUPS=(unit contract sim api cluster mount volume)
 # `api` leaves little processor time, so it comes last, beside the groups that have no deadlines.
-readonly LONG_GROUPS=(openapi sdk bench fuzz_sql cluster mount volume released chaos packages tools contract sim sim_long api)
+readonly LONG_GROUPS=(openapi sdk bench fuzz_sql cluster mount volume released chaos packages machines tools contract sim sim_long api)
 readonly TEST_GROUPS=(unit "${LONG_GROUPS[@]}")
 readonly CPP_GROUPS=(unit contract sim cluster)
-readonly PATIENT_GROUPS=(cluster mount volume api sdk released chaos packages image)  # they wait for processes and timeouts more than they compute
+readonly PATIENT_GROUPS=(cluster mount volume api sdk released chaos packages machines image)  # they wait for processes and timeouts more than they compute
 # Each worker takes whole files; more of them would slow down the servers that they watch.
 declare -rA WORKERS=([api]=2 [cluster]=3 [mount]=2 [volume]=2 [released]=3)
 readonly TEST_TIMEOUT_S=600  # tests/time_limit.hpp has the same for C++
@@ -152,10 +152,11 @@ prepare() {
   if [[ $preset == release ]]; then setup; else install_packages "${BUILD_PACKAGES[@]}" "${SANITIZER_PACKAGES[@]}" python3; fi
   for group in "$@"; do install_for_group "$group"; done
   ((${#targets[@]} == 0)) || build "$preset" "${targets[@]}"
-  if [[ $preset == release && " $* " =~ \ (cluster|mount)\  ]]; then
+  if [[ $preset == release && " $* " =~ \ (cluster|mount|machines)\  ]]; then
     QUORATE_LAST_RELEASE=$(release_binary "$LAST_RELEASE")
     export QUORATE_LAST_RELEASE
   fi
+  if [[ " $* " == *" machines "* ]]; then ./dev package; install_machine_system build/packages/*.deb; fi
 }
 
 # run_tests PRESET GROUP...: groups that compute run beside those that wait, and give way to them.

@@ -1,4 +1,4 @@
-"""What the server and the mount tell systemd. installed.sh runs the units under a real one."""
+"""What the server and the mount tell systemd. tests/machines runs the units under a real one."""
 
 import contextlib
 import os
