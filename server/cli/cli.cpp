@@ -323,6 +323,21 @@ int recover_command(RecoverFlags flags) {
                      std::cin, std::cout);
 }
 
+// CLI11 reads the variables of all commands, also of those that are not given. Where commands share
+// a value, a sibling's variable would then replace the option of the one that runs.
+void read_variables_only_if_given(CLI::App& command) {
+  std::map<CLI::Option*, std::string> variables;
+  for (CLI::Option* option : command.get_options()) {
+    variables.emplace(option, option->get_envname());
+    option->envname("");
+  }
+  command.preparse_callback([variables = std::move(variables)](std::size_t) {
+    for (const auto& [option, name] : variables) option->envname(name);
+  });
+  for (CLI::App* each : command.get_subcommands([](CLI::App*) { return true; }))
+    read_variables_only_if_given(*each);
+}
+
 }  // namespace
 
 int run_command_line(int argc, char** argv) {
@@ -373,6 +388,7 @@ int run_command_line(int argc, char** argv) {
     std::cerr << "quorate: There is no command \"" << argv[1] << "\". See quorate --help.\n";
     return kConfigurationMistake;
   }
+  read_variables_only_if_given(app);
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {

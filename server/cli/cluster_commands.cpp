@@ -55,6 +55,16 @@ void add_setup_options(CLI::App& command, SetupFlags& flags, const std::string& 
   command.footer(kSetupFooter);
 }
 
+// The options go into the node's file, which its variables would override.
+void drop_overridden_variables(const CLI::App& command, SetupFlags& flags) {
+  for (const CLI::Option* option : command.get_options()) {
+    const auto variable = flags.environment.find(option->get_envname());
+    if (variable != flags.environment.end() && !option->empty() &&
+        option->results().front() != variable->second)
+      flags.environment.erase(variable);
+  }
+}
+
 void add_restore_options(CLI::App& command, BackupPlace& backup) {
   const auto add = [&command](const char* name, std::string& value, const char* type,
                               const char* purpose) {
@@ -89,7 +99,8 @@ void add_cluster_commands(CLI::App& app, std::function<int()>& chosen,
       "init", "Start the first node, with a new CA and an admin, and print how to add the next");
   add_setup_options(init, flags->setup, "its only address", "n1");
   add_restore_options(init, flags->backup);
-  init.callback([&chosen, flags] {
+  init.callback([&chosen, &init, flags] {
+    drop_overridden_variables(init, flags->setup);
     chosen = [flags] { return run_cluster_init(flags->setup, flags->backup); };
   });
 
@@ -105,7 +116,8 @@ void add_cluster_commands(CLI::App& app, std::function<int()>& chosen,
   join.add_flag("--witness", flags->setup.is_witness, "Vote, but store no databases.");
   add_setup_options(join, flags->setup, "the one from which it reaches the URL",
                     "the next of n2, n3 and so on");
-  join.callback([&chosen, flags] {
+  join.callback([&chosen, &join, flags] {
+    drop_overridden_variables(join, flags->setup);
     chosen = [flags] { return run_cluster_join(flags->setup, flags->urls, flags->token); };
   });
 
