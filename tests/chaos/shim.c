@@ -1,10 +1,12 @@
-// A library for LD_PRELOAD that lets a node's disk fail to flush, or hang, and its wall clock jump.
+// A library for LD_PRELOAD that lets a node's disk fail to flush, or hang, and its wall clock jump. It also kills it.
 //
 // CHAOS_DATA_DIR     files below this directory are watched
 // CHAOS_FSYNC_FILE   while this file exists, flushing them fails with EIO. If it has content, that is a path, and only
 //                    files below that path fail
 // CHAOS_HANG_FILE    while this file exists, writing and flushing them waits. Content as above, except that the path
 //                    may also be the beginning of a file's name
+// CHAOS_KILL_FILE    while this file exists, writes to them are counted. Its content is the number of the write before
+//                    which the process is killed
 // CHAOS_CLOCK_FILE   8 bytes: how many nanoseconds the wall clock is ahead, as a native int64. The monotonic clock is
 //                    never changed
 //
@@ -14,12 +16,15 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <limits.h>
+#include <signal.h>
+#include <stdatomic.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/time.h>
+#include <sys/uio.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -53,20 +58,25 @@ static int read_control(const char* control, char* directory, size_t size) {
   return 1;
 }
 
+// Also puts the file's path into `path`, which has PATH_MAX bytes.
+static int is_watched(int file, char* path) {
+  const char* data = getenv("CHAOS_DATA_DIR");
+  char link[64];
+  snprintf(link, sizeof link, "/proc/self/fd/%d", file);
+  ssize_t length = readlink(link, path, PATH_MAX - 1);
+  if (data == NULL || length <= 0) return 0;
+  path[length] = '\0';
+  return is_below(path, data);
+}
+
 // Whether the control file exists and means this file.
 static int is_chosen(const char* control, int file, int by_prefix) {
-  const char* data = getenv("CHAOS_DATA_DIR");
-  char only[PATH_MAX], link[64], path[PATH_MAX];
+  char only[PATH_MAX], path[PATH_MAX];
   int saved = errno;
   int chosen = 0;
-  if (data != NULL && read_control(getenv(control), only, sizeof only)) {
-    snprintf(link, sizeof link, "/proc/self/fd/%d", file);
-    ssize_t length = readlink(link, path, sizeof path - 1);
-    if (length > 0) {
-      path[length] = '\0';
-      int is_named = by_prefix ? strncmp(path, only, strlen(only)) == 0 : is_below(path, only);
-      chosen = is_below(path, data) && (only[0] == '\0' || is_named);
-    }
+  if (read_control(getenv(control), only, sizeof only) && is_watched(file, path)) {
+    int is_named = by_prefix ? strncmp(path, only, strlen(only)) == 0 : is_below(path, only);
+    chosen = only[0] == '\0' || is_named;
   }
   errno = saved;
   return chosen;
@@ -93,11 +103,31 @@ int fdatasync(int file) { return flush_or_fail(file, "fdatasync"); }
 
 typedef ssize_t (*write_at)(int, const void*, size_t, off_t);
 
+static void kill_if_told(int file) {
+  static atomic_long writes;
+  char number[32], path[PATH_MAX];
+  int saved = errno;
+  if (read_control(getenv("CHAOS_KILL_FILE"), number, sizeof number) && is_watched(file, path) &&
+      ++writes >= strtol(number, NULL, 10)) {
+    kill(getpid(), SIGKILL);
+    pause();
+  }
+  errno = saved;
+}
+
 ssize_t pwrite(int file, const void* bytes, size_t size, off_t at) {
+  kill_if_told(file);
   hang_if_told(file);
   return ((write_at)dlsym(RTLD_NEXT, "pwrite"))(file, bytes, size, at);
 }
 ssize_t pwrite64(int file, const void* bytes, size_t size, off_t at) { return pwrite(file, bytes, size, at); }
+
+typedef ssize_t (*write_parts_at)(int, const struct iovec*, int, off_t);
+
+ssize_t pwritev(int file, const struct iovec* parts, int count, off_t at) {
+  kill_if_told(file);
+  return ((write_parts_at)dlsym(RTLD_NEXT, "pwritev"))(file, parts, count, at);
+}
 
 // --- The wall clock ---
 

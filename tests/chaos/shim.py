@@ -34,13 +34,14 @@ class ShimControl:
         self.data = pathlib.Path(data).resolve()
         self.fsync_file = pathlib.Path(folder) / f"{name}.fsync-fails"
         self.hang_file = pathlib.Path(folder) / f"{name}.hangs"
+        self.kill_file = pathlib.Path(folder) / f"{name}.kill"
         self.clock_file = pathlib.Path(folder) / f"{name}.clock-offset"
         self.set_clock_offset_s(0)
 
     def environment(self):
         return {"LD_PRELOAD": str(self.library), "CHAOS_DATA_DIR": str(self.data),
                 "CHAOS_FSYNC_FILE": str(self.fsync_file), "CHAOS_HANG_FILE": str(self.hang_file),
-                "CHAOS_CLOCK_FILE": str(self.clock_file)}
+                "CHAOS_KILL_FILE": str(self.kill_file), "CHAOS_CLOCK_FILE": str(self.clock_file)}
 
     def fail_fsync(self, below=""):
         """From now on; only for files below that path, if one is given."""
@@ -55,6 +56,10 @@ class ShimControl:
 
     def heal_hang(self):
         self.hang_file.unlink(missing_ok=True)
+
+    def kill_before_write(self, number):
+        """Counts from 1. The process must not write during this call."""
+        self.kill_file.write_text(str(number), encoding="utf-8")
 
     def set_clock_offset_s(self, offset_s):
         """Takes effect at once, also in a process that runs: the file is mapped, so it is changed in place."""

@@ -1,5 +1,6 @@
 #include "engines/sqlite/pages/page_checker.hpp"
 
+#include <algorithm>
 #include <bit>
 #include <utility>
 
@@ -99,40 +100,44 @@ bool PageChecker::stamp(std::span<char> frame) {
 }
 
 // A stamp depends on the frame's header and its page, which may arrive in any order and in pieces.
-// So only whole frames are stamped on their way, and the others in the file.
+// The frame's own checksum holds without the stamp, so a crash must never find a whole frame that
+// lacks it: the stamp goes out with the piece that completes the frame, or before it.
 int PageChecker::write_stamped(sqlite3_file* wal, std::span<char> bytes, std::uint64_t at) {
   if (check_ == CheckedVfs::Check::ledger || layout_.page_bytes == 0) return SQLITE_IOERR_WRITE;
   const ByteRange range{.begin = at, .end = at + bytes.size()};
-  std::vector<std::uint64_t> partial;
+  written_.add(range);
   for (const std::uint64_t frame : layout_.frames_in(range)) {
     const ByteRange whole = layout_.all_of(frame);
-    if (range.within(whole) != whole) {
-      partial.push_back(frame);
-      unstamped_.add(range.within(layout_.page_of(frame)));
-    } else if (!stamp(bytes.subspan(whole.begin - at, whole.size()))) {
-      return SQLITE_IOERR_WRITE;
+    const ByteRange piece = range.within(whole);
+    const std::span<char> own = bytes.subspan(piece.begin - at, piece.size());
+    if (piece == whole) {
+      if (!stamp(own)) return SQLITE_IOERR_WRITE;
+    } else if (const int code = stamp_if_last(wal, own, piece); code != SQLITE_OK) {
+      return code;
     }
   }
-  written_.add(range);
-  int code = wal->pMethods->xWrite(wal, bytes.data(), static_cast<int>(bytes.size()),
-                                   static_cast<sqlite3_int64>(at));
-  for (const std::uint64_t frame : partial) {
-    if (code == SQLITE_OK) code = stamp_in_file(wal, frame);
-  }
-  return code;
+  return wal->pMethods->xWrite(wal, bytes.data(), static_cast<int>(bytes.size()),
+                               static_cast<sqlite3_int64>(at));
 }
 
-int PageChecker::stamp_in_file(sqlite3_file* wal, std::uint64_t frame) {
+int PageChecker::stamp_if_last(sqlite3_file* wal, std::span<char> bytes, ByteRange piece) {
+  const std::uint64_t frame = layout_.frame_at(piece.begin);
   const ByteRange whole = layout_.all_of(frame);
+  unstamped_.add(piece.within(layout_.page_of(frame)));
   if (!written_.has_all(whole) || !unstamped_.has_all(layout_.page_of(frame))) return SQLITE_OK;
   unstamped_.remove(whole);
-  std::string bytes(whole.size(), '\0');
-  const int code = wal->pMethods->xRead(wal, bytes.data(), static_cast<int>(bytes.size()),
+  std::string joined(whole.size(), '\0');
+  const int code = wal->pMethods->xRead(wal, joined.data(), static_cast<int>(joined.size()),
                                         static_cast<sqlite3_int64>(whole.begin));
-  if (code != SQLITE_OK) return code;
-  if (!stamp(bytes)) return SQLITE_IOERR_WRITE;
-  return wal->pMethods->xWrite(wal, &bytes[bytes.size() - kStampBytes], kStampBytes,
-                               static_cast<sqlite3_int64>(whole.end - kStampBytes));
+  if (code != SQLITE_OK && code != SQLITE_IOERR_SHORT_READ) return code;
+  const std::span<char> place = std::span(joined).subspan(piece.begin - whole.begin, bytes.size());
+  std::ranges::copy(bytes, place.begin());
+  if (!stamp(joined)) return SQLITE_IOERR_WRITE;
+  std::ranges::copy(place, bytes.begin());
+  const ByteRange of_stamp{.begin = whole.end - kStampBytes, .end = whole.end};
+  if (piece.within(of_stamp) == of_stamp) return SQLITE_OK;
+  return wal->pMethods->xWrite(wal, &joined[joined.size() - kStampBytes], kStampBytes,
+                               static_cast<sqlite3_int64>(of_stamp.begin));
 }
 
 }  // namespace quorate

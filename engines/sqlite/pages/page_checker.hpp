@@ -44,7 +44,9 @@ class PageChecker {
   bool is_right(PageNumber page, std::span<char> bytes);
   bool check(PageNumber page, std::span<char> bytes);
   bool stamp(std::span<char> frame);
-  int stamp_in_file(sqlite3_file* wal, std::uint64_t frame);
+  // Takes a piece of one frame that is about to be written. If it is the last one, puts the stamp
+  // into it, or into the file.
+  int stamp_if_last(sqlite3_file* wal, std::span<char> bytes, ByteRange piece);
 
   const CheckedVfs::Check check_;
   PageLedger& ledger_;
