@@ -3,6 +3,7 @@
 #include <sqlite3.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "core/storage/file.hpp"
 #include "core/util/error_reason.hpp"
@@ -44,11 +45,15 @@ PageCopy::PageCopy(const std::filesystem::path& file, OwnRow row, PageNumber own
   watch_.check_file_is_current(log_base_);
   // Only a file that was another program's can have free pages which were never written.
   if (layout().is_plain() || log_base_ != 0) watch_.check_has_all_pages(layout());
+  const OwnRow in_file = this->row();
   try {
     open_state();
   } catch (const SQLite::Exception& failure) {
     if (is_disk_failure(failure.getErrorCode())) throw;
     state_.reset();
+    // A header stamp has only an index. With the rest of an older checkpoint, it is no position.
+    if (std::exchange(checkpoint_index_, 0) != in_file.progress.applied.index)
+      committed_->row = in_file;
     distrust_ = failure.getErrorCode() == SQLITE_IOERR_DATA
                     ? "has a page that does not match its checksum"
                     : std::string("is damaged: ") + failure.what();
@@ -66,6 +71,7 @@ void PageCopy::open_state() {
     return state_.reset();
   }
   const Checkpoint checkpoint = state_->database().checkpoint();
+  checkpoint_index_ = checkpoint.progress.applied.index;
   if (layout().is_plain()) committed_->row = with_header_stamp(checkpoint.row, row());
   // Read in any case, so that damage in the members or users is found here.
   const bool lacks_accounts = read_meta().accounts.empty();
@@ -76,7 +82,6 @@ void PageCopy::open_state() {
   committed_->checksums = stored ? std::move(*stored) : file_.compute_checksums(layout());
   file_.commit();
   progress_ = checkpoint.progress;
-  checkpoint_index_ = progress_.applied.index;
   const bool is_at_file = progress_ == row().progress && has_checksums_of_file();
   if (!file_is_ahead() && !is_at_file) distrust_ = "does not fit the database";
   state_->open_history();

@@ -37,6 +37,13 @@ std::optional<std::uint64_t> check_stamp(PageNumber page, std::span<const char> 
   return stamped;
 }
 
+// SQLite begins each page with zeros there, and stamp_page() keeps both of these sums.
+bool has_any_stamp(std::span<const char> bytes) {
+  std::array<std::uint32_t, 4> words{};
+  std::memcpy(words.data(), bytes.last(kStampBytes).data(), kStampBytes);
+  return (2 * words[0]) + words[1] + words[2] == 0 && words[0] + words[1] + words[3] == 0;
+}
+
 void mend_flipped_bit(PageNumber page, std::span<char> bytes) {
   if (check_stamp(page, bytes)) return;
   for (char& byte : bytes) {

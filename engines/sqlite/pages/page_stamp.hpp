@@ -22,6 +22,10 @@ std::uint64_t stamp_page(PageNumber page, std::span<char> bytes);
 // Returns the checksum, or nullopt if the page does not match its stamp.
 std::optional<std::uint64_t> check_stamp(PageNumber page, std::span<const char> bytes);
 
+// Whether the page ends with zeros, or with the stamp of some page. The two halves of a stamp check
+// each other.
+bool has_any_stamp(std::span<const char> bytes);
+
 // Flips the bit with which the page matches its stamp, if there is one. Takes milliseconds.
 void mend_flipped_bit(PageNumber page, std::span<char> bytes);
 

@@ -61,8 +61,8 @@ class StateDatabase {
   // disk_full.
   static Result<void> create(const std::filesystem::path& file, std::uint64_t id,
                              int format = kFileFormat, const FirstState* first = nullptr);
-  // Undoes flipped bits, where a page has only one. Otherwise leaves the file as it is, and does
-  // not fail. No connection may be writing.
+  // Repairs what mend_stamped_file() can. Otherwise leaves the file as it is, and does not fail. No
+  // connection may be writing.
   static void mend(const std::filesystem::path& file);
   // To write, a file without stamps gets them first. If it has no room for that, or is damaged, it
   // is used unchecked. See also throw_later_format().

@@ -1,9 +1,11 @@
 #include "engines/sqlite/pages/state_stamps.hpp"
 
 #include <SQLiteCpp/Column.h>
+#include <SQLiteCpp/Statement.h>
 
 #include <memory>
 
+#include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/connection/sqlite_setup.hpp"
 #include "engines/sqlite/pages/checked_vfs.hpp"
@@ -25,6 +27,30 @@ COMMIT)";
 constexpr const char* kCountMarks =
     "SELECT count(*) FROM unstamped WHERE mark = 'written without checksums'";
 
+// A view needs no page of its own.
+constexpr const char* kMarkStampsFirst = R"(
+CREATE VIEW IF NOT EXISTS stamps_first AS  -- no page was written before its checksum
+  SELECT 1)";
+constexpr const char* kCountStampsFirst =
+    "SELECT count(*) FROM sqlite_schema WHERE name = 'stamps_first'";
+
+// Releases before 0.5.0 could write the last page of a commit before its stamp. A kill between the
+// two left one sound page with its former stamp, or with none.
+bool lacks_last_stamp(const std::filesystem::path& file) {
+  SQLite::Database state = open_own_database(file, false);
+  if (state.execAndGet(kCountStampsFirst).getInt() != 0) return false;
+  int wrong = 0;
+  SQLite::Statement pages(state, "SELECT pgno, data FROM sqlite_dbpage");
+  while (pages.executeStep()) {
+    const PageNumber page = pages.getColumn(0).getUInt();
+    const std::string bytes = pages.getColumn(1).getString();
+    if (check_stamp(page, bytes)) continue;
+    const bool is_blank = bytes.find_first_not_of('\0') == std::string::npos;
+    if (++wrong > 1 || is_blank || !has_any_stamp(bytes)) return false;
+  }
+  return wrong == 1 && state.execAndGet("PRAGMA integrity_check(1)").getString() == "ok";
+}
+
 // VACUUM writes every page, in one transaction.
 void rewrite_with_stamps(const std::filesystem::path& file, CheckedVfs::Check check) {
   const CheckedVfs vfs(check);
@@ -33,6 +59,7 @@ void rewrite_with_stamps(const std::filesystem::path& file, CheckedVfs::Check ch
   int reserved = kStampBytes;
   sqlite3_file_control(state.getHandle(), "main", SQLITE_FCNTL_RESERVE_BYTES, &reserved);
   state.exec("VACUUM; DELETE FROM unstamped");
+  state.exec(kMarkStampsFirst);
 }
 
 }  // namespace
@@ -57,6 +84,7 @@ std::string stamped_file_of(const std::function<void(SQLite::Database&)>& fill) 
   fill(state);
   state.exec(kMarkUnstamped);
   state.exec("DELETE FROM unstamped");
+  state.exec(kMarkStampsFirst);
   sqlite3_int64 size = 0;
   const std::unique_ptr<unsigned char, void (*)(void*)> pages(
       sqlite3_serialize(state.getHandle(), "main", &size, 0), sqlite3_free);
@@ -77,7 +105,12 @@ void add_stamps(const std::filesystem::path& file) {
 }
 
 void mend_stamped_file(const std::filesystem::path& file) {
-  rewrite_with_stamps(file, CheckedVfs::Check::mending_stamps);
+  try {
+    rewrite_with_stamps(file, CheckedVfs::Check::mending_stamps);
+  } catch (const SQLite::Exception& failure) {
+    if (is_disk_failure(failure.getErrorCode()) || !lacks_last_stamp(file)) throw;
+    rewrite_with_stamps(file, CheckedVfs::Check::adding_stamps);
+  }
 }
 
 }  // namespace quorate
