@@ -9,8 +9,12 @@ readonly USUAL_PACKAGES=(
   python3 python3-{jsonschema,prometheus-client,pytest,pytest-timeout,pytest-xdist,requests,yaml} fuse3
 )
 readonly USUAL_GROUPS=(unit contract sim api cluster mount volume)
-# `api` leaves little processor time, so it comes last, beside the groups that have no deadlines.
-readonly LONG_GROUPS=(openapi sdk bench fuzz_sql cluster mount volume released chaos packages machines tools contract sim sim_long api)
+# `api` leaves little processor time, so it comes last, beside the groups that have no deadlines. The simulators of mounts
+# and volumes compute, unlike the other tests in their directories, so they are groups of their own.
+readonly LONG_GROUPS=(
+  openapi sdk bench fuzz_sql cluster mount volume released chaos packages machines tools contract sim sim_long
+  mount_sim volume_sim api
+)
 readonly TEST_GROUPS=(unit "${LONG_GROUPS[@]}")
 readonly CPP_GROUPS=(unit contract sim cluster)
 readonly PATIENT_GROUPS=(cluster mount volume api sdk released chaos packages machines image)  # they wait for processes and timeouts more than they compute
@@ -20,9 +24,12 @@ readonly TEST_TIMEOUT_S=600  # tests/time_limit.hpp has the same for C++
 readonly GROUP_TIMEOUT_S=2700
 readonly SANITIZER_SIM_SEEDS=150  # for each test; the sanitizers make a seed about ten times slower
 
-# Which part of each group runs: usual, long or all. tests/usual.toml divides the Python tests, and
-# CTest's label `long` those of `contract` and `sim`.
+# Which part of each group runs: usual, long, all, or a part of `./dev quick`. tests/suites.py divides the Python tests,
+# and CTest's label `long` those of `contract` and `sim`.
 suite=all
+pytest_options=()
+# Whether the suite may install any server or program that its groups use.
+is_equipped() { [[ $suite =~ ^(all|long|changed)$ ]]; }
 
 # Otherwise Python's requests searches the environment for proxies twice in each request.
 export no_proxy=127.0.0.1,localhost,${no_proxy:-${NO_PROXY:-::1}}
@@ -30,7 +37,7 @@ export no_proxy=127.0.0.1,localhost,${no_proxy:-${NO_PROXY:-::1}}
 has_cpp_tests() { [[ -f tests/$1/CMakeLists.txt && ($suite != usual || $1 =~ ^(unit|contract|sim)$) ]]; }
 # Some groups only build programs for their Python tests. Those of `volume` all run as `volume_sim`.
 has_ctest_tests() {
-  [[ $1 == *_sim ]] || { [[ $1 != volume ]] && has_cpp_tests "$1" && grep -q add_test "tests/$1/CMakeLists.txt"; }
+  [[ $1 == *_sim ]] || { [[ $1 != volume && $suite != changed ]] && has_cpp_tests "$1" && grep -q add_test "tests/$1/CMakeLists.txt"; }
 }
 has_python_tests() { compgen -G "tests/$1/test_*.py" >/dev/null; }
 result_file() { log_file "$1-$suite-$2.result"; }
@@ -38,13 +45,14 @@ result_file() { log_file "$1-$suite-$2.result"; }
 # run_ctest PRESET GROUP REPORT: the report keeps the end of each output, which has doctest's summary.
 run_ctest() {
   local filter=()
+  [[ -z ${QUORATE_TEST_POSTGRES:-} ]] || filter=(-C with_postgres)
   case $suite-$2 in
-    usual-contract | usual-sim) filter=(--label-exclude long) ;;
-    long-contract | long-sim) filter=(--label-regex long) ;;
-    *-mount) filter=(--exclude-regex ^mount_sim) ;;
-    *-mount_sim) filter=(--tests-regex ^mount_sim) ;;
+    usual-contract | usual-sim) filter+=(--label-exclude long) ;;
+    long-contract | long-sim | faults-contract) filter+=(--label-regex long) ;;
+    *-mount) filter+=(--exclude-regex ^mount_sim) ;;
+    *-mount_sim) filter+=(--tests-regex ^mount_sim) ;;
   esac
-  ctest --test-dir "build/$1/tests/${2%_sim}" -V -C with_postgres "${filter[@]}" \
+  ctest --test-dir "build/$1/tests/${2%_sim}" -V "${filter[@]}" \
     --timeout "$GROUP_TIMEOUT_S" --output-junit "$PWD/$3" --test-output-truncation head
 }
 
@@ -61,7 +69,7 @@ run_pytest() {
   if [[ -n ${WORKERS[$1]:-} && ($suite != usual || $1 == api) ]]; then workers=(-n "${WORKERS[$1]}" --dist loadfile); fi
   timeout "$GROUP_TIMEOUT_S" /usr/bin/python3 -m pytest -q -p no:cacheprovider -p tests.suites --suite="$suite" \
     -p tests.live_directories -r fEsx --durations 20 --junitxml="$2" --timeout "$TEST_TIMEOUT_S" \
-    "${workers[@]}" "tests/$1"
+    "${workers[@]}" "${pytest_options[@]}" "tests/$1"
 }
 
 # children_cpu_s PID: of those that have ended, which excludes daemons such as PostgreSQL.
@@ -135,8 +143,9 @@ start_postgres() {
 
 # prepare PRESET GROUP...: installs and builds what these groups need.
 prepare() {
-  local preset=$1 group targets=()
+  local preset=$1 group groups=${*:2} targets=()
   shift
+  set -- "${@%_sim}"
   for group in "$@"; do
     [[ " ${TEST_GROUPS[*]} image " == *" $group "* ]] || die "no test group '$group'; there are: ${TEST_GROUPS[*]}"
     if has_cpp_tests "$group"; then targets+=("tests/$group/all"); fi
@@ -150,9 +159,13 @@ prepare() {
     return
   fi
   if [[ $preset == release ]]; then setup; else install_packages "${BUILD_PACKAGES[@]}" "${SANITIZER_PACKAGES[@]}" python3; fi
-  for group in "$@"; do install_for_group "$group"; done
+  if is_equipped; then
+    for group in "$@"; do install_for_group "$group"; done
+  else
+    install_packages "${CHAOS_PACKAGES[@]}"
+  fi
   ((${#targets[@]} == 0)) || build "$preset" "${targets[@]}"
-  if [[ $preset == release && " $* " =~ \ (cluster|mount|machines)\  ]]; then
+  if [[ $preset == release && $suite =~ ^(all|long)$ && " $groups " =~ \ (cluster|mount|volume|machines)\  ]]; then
     QUORATE_LAST_RELEASE=$(release_binary "$LAST_RELEASE")
     export QUORATE_LAST_RELEASE
   fi
@@ -165,14 +178,13 @@ run_tests() {
   local preset=$1 group patient=() urgent=() computing=() results=()
   prepare "$@"
   shift
-  # The simulators of mounts and volumes compute, unlike the rest of their groups.
   for group in mount volume; do
-    if [[ " $* " == *" $group "* && $preset == release && $suite != usual ]]; then set -- "$@" "${group}_sim"; fi
+    if [[ $preset-$suite == release-all && " $* " == *" $group "* && " $* " != *" ${group}_sim "* ]]; then set -- "$@" "${group}_sim"; fi
   done
   for group in "$@"; do
     if [[ " ${PATIENT_GROUPS[*]} " == *" $group "* ]]; then
       patient+=("$group")
-    elif [[ $suite == usual || $group == openapi ]]; then
+    elif [[ $suite == usual || $group == openapi || $# == 1 ]]; then
       urgent+=("$group")
     else
       computing+=("$group")
@@ -181,9 +193,10 @@ run_tests() {
   done
   export QUORATE_BINARY="$PWD/build/$preset/quorate"
   rm -f "${results[@]}"
-  if [[ $suite == usual ]]; then
+  # Otherwise the nodes of clusters starve on a busy machine.
+  [[ $suite != usual ]] || export QUORATE_TEST_NICENESS=0
+  if ! is_equipped; then
     unset QUORATE_TEST_POSTGRES
-    export QUORATE_TEST_NICENESS=0  # or the nodes of clusters starve on a busy machine
   elif [[ " $* " == *" contract "* || " $* " == *" api "* ]]; then
     start_postgres
     use_headless_shell
@@ -273,7 +286,12 @@ command_test() {
   case $* in
     "") suite=usual; run_usual_tests ;;
     long) suite=long; run_tests release "${LONG_GROUPS[@]}" ;;
-    -* | "long "*) die "usage: ./dev test [long | GROUP...]; the groups are: ${TEST_GROUPS[*]}" ;;
+    "long "[!-]*)
+      [[ " $* " != *" unit "* ]] || die "usage: ./dev test long [GROUP...]; all tests of 'unit' are usual ones"
+      suite=long
+      run_tests release "${@:2}"
+      ;;
+    -* | "long "*) die "usage: ./dev test [long] [GROUP...]; the groups are: ${TEST_GROUPS[*]}" ;;
     *) run_tests release "$@" ;;
   esac
 }

@@ -54,4 +54,4 @@ def test_the_workflow_tests_the_engines_the_mount_and_the_packages():
 
 
 def test_actionlint_accepts_the_workflow():
-    assert run(ROOT / "build/tools/actionlint/bin/actionlint", ROOT / ".github/workflows/release.yml") == ""
+    assert run(ROOT / "build/tools/actionlint/bin/actionlint", *(ROOT / ".github/workflows").glob("*.yml")) == ""
