@@ -1,23 +1,18 @@
 """What the tests of --backup-to share."""
 
 import contextlib
-import os
 import sqlite3
-import subprocess
-import time
 
 import requests
 
-from conftest import BINARY
+from tests.harness import commands
+from tests.harness.waiting import PATIENCE_S
 
-PATIENCE_S = 60
 EVERY = ("--backup-every-ms", 50)
 
 
 def run(*arguments, environment=None):
-    return subprocess.run([str(BINARY), *map(str, arguments)], capture_output=True, text=True, timeout=PATIENCE_S,
-                          env={key: value for key, value in os.environ.items() if not key.startswith("QUORATE_")}
-                          | (environment or {}))
+    return commands.quorate(*arguments, status=None, env=commands.environment(**environment or {}))
 
 
 def metric(server, name):
@@ -28,20 +23,8 @@ def metric(server, name):
 def wait_for_backup(server):
     """Until everything that is committed now is kept."""
     index = server.get("/v1/cluster").json()["commit_index"]
-    deadline = time.monotonic() + PATIENCE_S
-    while metric(server, "quorate_backup_index") < index:
-        assert time.monotonic() < deadline, server.log()
-        time.sleep(0.02)
+    server.wait_for(lambda: metric(server, "quorate_backup_index") >= index, what="the backup")
     return index
-
-
-def wait_until(server, condition):
-    """Returns the condition's value."""
-    deadline = time.monotonic() + PATIENCE_S
-    while not (value := condition()):
-        assert time.monotonic() < deadline, server.log()
-        time.sleep(0.02)
-    return value
 
 
 def report(server):
@@ -49,7 +32,7 @@ def report(server):
 
 
 def wait_for_failure(server, text):
-    return wait_until(server, lambda: text in (backup := report(server)).get("detail", "") and backup)
+    return server.wait_for(lambda: text in (backup := report(server)).get("detail", "") and backup)
 
 
 def restored_rows(place, database, sql, *options, environment=None):

@@ -9,6 +9,8 @@ import subprocess
 import time
 import urllib.parse
 
+from tests.harness.waiting import eventually
+
 TIMEOUT_S = 60
 FLAGS = ["--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-sync",
          "--disable-background-networking", "--disable-component-update", "--disable-dev-shm-usage", "--remote-debugging-pipe"]
@@ -159,13 +161,10 @@ class Page:
 
     def wait(self, condition):
         """Until the expression is true."""
-        deadline = time.monotonic() + TIMEOUT_S
-        while time.monotonic() < deadline:
+        def holds():
             with contextlib.suppress(PageLeftError):
-                if self.evaluate(f"(() => {{ try {{ return Boolean({condition}) }} catch {{ return false }} }})()"):
-                    return
-            time.sleep(0.02)
-        raise AssertionError(f"not in time: {condition}\n{self.text()[-2000:]}")
+                return self.evaluate(f"(() => {{ try {{ return Boolean({condition}) }} catch {{ return false }} }})()")
+        eventually(holds, lambda: f"{condition}\n{self.text()[-2000:]}", TIMEOUT_S)
 
     def text(self):
         """What the user reads."""

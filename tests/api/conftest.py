@@ -1,28 +1,27 @@
-"""The real binary as a fixture. QUORATE_BINARY names it; otherwise build/release/quorate is taken."""
+"""The real binary as a fixture."""
 
 import itertools
 import os
 import pathlib
-import signal
-import subprocess
-import threading
-import time
+import sys
 
-import contract
-import pytest
-import requests
+sys.path.append(str(pathlib.Path(__file__).resolve().parents[2]))
 
-from row_client import Rows
+import contract  # noqa: E402  (the harness is found only now)
+import pytest  # noqa: E402
+import requests  # noqa: E402
+from row_client import Rows  # noqa: E402
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-BINARY = pathlib.Path(os.environ.get("QUORATE_BINARY", ROOT / "build/release/quorate")).absolute()
+from tests.harness import commands  # noqa: E402
+from tests.harness.paths import BINARY, ROOT  # noqa: E402, F401  (passed on)
+from tests.harness.server import ServerProcess  # noqa: E402
+from tests.harness.waiting import eventually  # noqa: E402
+
 # A PostgreSQL server, as a URI; `./dev test api` starts one.
 POSTGRES = os.environ.get("QUORATE_TEST_POSTGRES")
-START_TIMEOUT_S = 30
-STOP_TIMEOUT_S = 40
 
 
-class Server:
+class Server(ServerProcess):
     """One quorate process on three nodes in `folder`. Survives its process: start() again after stop() or kill()."""
 
     ENGINE = "sqlite"
@@ -30,10 +29,8 @@ class Server:
 
     def __init__(self, folder, *flags, environment=None):
         self.folder = pathlib.Path(folder)
+        super().__init__(self.folder / "server.log", self.folder, commands.environment(**environment or {}))
         self.flags = flags
-        self.environment = {key: value for key, value in os.environ.items() if not key.startswith(("QUORATE_", "OTEL_"))}
-        self.environment.update(environment or {})
-        self.process = None
         self.url = None
         self.session = requests.Session()
         self.session.hooks["response"].append(contract.check_requests_response)
@@ -46,59 +43,23 @@ class Server:
             arguments += ["--listen", "127.0.0.1:0"]
         if "--db" not in self.flags:
             arguments += ["--data-dir", self.folder]
-        self.process = subprocess.Popen(
-            list(map(str, arguments)), stdout=subprocess.PIPE, stderr=self.log_path.open("ab"), text=True,
-            env=self.environment, cwd=self.folder)
-        first_line = self.process.stdout.readline()
-        prefix = "listening on "
-        assert first_line.startswith(prefix), f"the server did not start:\n{self.log()}"
-        self.url = first_line[len(prefix):].strip()
+        self.listen(arguments)
         self.host, port = self.url.split("//")[1].split(":")
         self.port = int(port)
-        # Nothing may block the server when nobody reads what it prints.
-        threading.Thread(target=self.process.stdout.read, daemon=True).start()
         if wait_ready:
             self.wait_ready()
         return self
 
-    def wait_ready(self, timeout_s=START_TIMEOUT_S):
-        deadline = time.monotonic() + timeout_s
-        while time.monotonic() < deadline:
-            if self.get("/readyz").status_code == 200:
-                return
-            time.sleep(0.02)
-        raise AssertionError(f"not ready in time:\n{self.log()}")
+    def is_ready(self):
+        """With this server's session, so that the response is checked."""
+        return self.get("/readyz").status_code == 200
 
-    def terminate(self):
-        self.process.send_signal(signal.SIGTERM)
-
-    def wait(self):
-        return self.process.wait(timeout=STOP_TIMEOUT_S)
-
-    def stop(self):
-        """SIGTERM; returns the exit code."""
-        self.terminate()
-        return self.wait()
-
-    def kill(self):
-        """SIGKILL: no chance to finish anything."""
-        self.process.kill()
-        self.process.wait()
+    terminate = ServerProcess.begin_to_terminate
+    wait = ServerProcess.wait_ended
 
     def restart(self):
         assert self.stop() == 0
         return self.start()
-
-    @property
-    def is_running(self):
-        return self.process is not None and self.process.poll() is None
-
-    @property
-    def log_path(self):
-        return self.folder / "server.log"
-
-    def log(self):
-        return self.log_path.read_text(errors="replace") if self.log_path.exists() else ""
 
     def database(self, node):
         return self.folder / node / "data.db"
@@ -154,14 +115,11 @@ class Server:
 
     def wait_caught_up(self, timeout_s=30):
         """Until every node has applied all that is committed."""
-        deadline = time.monotonic() + timeout_s
-        while time.monotonic() < deadline:
+        def caught_up():
             cluster = self.get("/v1/cluster").json()
-            if all(n["state"] == "running" and n["applied_index"] == cluster["commit_index"]
-                   for n in cluster["nodes"]):
-                return cluster
-            time.sleep(0.02)
-        raise AssertionError(f"not caught up in time: {cluster}\n{self.log()}")
+            return all(n["state"] == "running" and n["applied_index"] == cluster["commit_index"]
+                       for n in cluster["nodes"]) and cluster
+        return eventually(caught_up, lambda: f"{self.get('/v1/cluster').text}\n{self.log()}", timeout_s)
 
 
 class PostgresServer(Server):
@@ -176,7 +134,7 @@ class PostgresServer(Server):
         """`uri` names the database, if it is not to be a new one."""
         if uri is None:
             name = f"api_{os.getpid()}_{next(self._numbers)}"
-            subprocess.run(["psql", "-q", POSTGRES, "-c", f"CREATE DATABASE {name}"], check=True)
+            commands.run("psql", "-q", POSTGRES, "-c", f"CREATE DATABASE {name}")
             uri = f"{POSTGRES.rpartition('/')[0]}/{name}"
         self.uri = uri
         super().__init__(folder, "--engine", "postgres", "--db", uri, *flags, **kwargs)

@@ -2,14 +2,14 @@
 for the method and path that it answers. Every response that a `Server` of conftest.py receives is checked."""
 
 import json
-import pathlib
 import re
 
 import jsonschema
 import yaml
 from quick_schema import surely_fits
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+from tests.harness.paths import ROOT
+
 DOCUMENT = yaml.load((ROOT / "openapi.yaml").read_text(), yaml.CSafeLoader)
 PATHS = [(re.compile(re.sub(r"\\\{\w+\\\}", "[^/]+", re.escape(template))), item)
          for template, item in DOCUMENT["paths"].items()]

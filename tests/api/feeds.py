@@ -1,8 +1,6 @@
 """What the tests of feeds and live queries share."""
 
 import socket
-import time
-from collections.abc import Callable
 from typing import Any
 
 import contract
@@ -61,13 +59,6 @@ def metric(server: Server, name: str) -> float:
     return next(
         float(line.split()[1]) for line in server.get("/metrics").text.splitlines() if line.startswith(name + " ")
     )
-
-
-def eventually(condition: Callable[[], bool]) -> None:
-    deadline = time.monotonic() + PATIENCE_S
-    while not condition():
-        assert time.monotonic() < deadline, "it does not happen"
-        time.sleep(0.02)
 
 
 def deaf_subscriber(server: Server, target: str) -> socket.socket:

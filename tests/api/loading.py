@@ -1,15 +1,14 @@
 """The two ways to import a file, and the ways to export a table."""
 
 import json
-import subprocess
 
-from conftest import BINARY
+from tests.harness.commands import quorate
 
 
 def run_shell(server, folder, *arguments, **environment):
     """Keeps the bytes of the output as they are."""
-    return subprocess.run([BINARY, "sql", "--url", server.url, *arguments], capture_output=True, timeout=120,
-                          check=False, env={"XDG_STATE_HOME": str(folder), **environment})
+    return quorate("sql", "--url", server.url, *arguments, status=None, text=False, timeout_s=120,
+                   env={"XDG_STATE_HOME": str(folder), **environment})
 
 
 def as_bytes(data):

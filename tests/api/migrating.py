@@ -1,10 +1,9 @@
 """What the tests of `quorate migrate` share."""
 
-import subprocess
 from pathlib import Path
 from typing import Any
 
-from conftest import BINARY
+from tests.harness.commands import quorate
 
 Files = dict[str, str | bytes]
 
@@ -27,9 +26,7 @@ class Migrator:
             path = self.directory / name
             path.parent.mkdir(parents=True, exist_ok=True)
             path.write_bytes(content.encode() if isinstance(content, str) else content)
-        command = [BINARY, "migrate", *flags, self.directory, "--url", self.node.url]
-        done = subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
-        assert done.returncode == status, done
+        done = quorate("migrate", *flags, self.directory, "--url", self.node.url, status=status)
         return done.stdout + done.stderr
 
     def tables(self) -> set[str]:

@@ -5,24 +5,17 @@ import contextlib
 import os
 import pathlib
 import shutil
-import subprocess
 import tempfile
-import time
 
-from conftest import BINARY, ROOT
+from conftest import ROOT
 from test_postgres_leaders import Machine
+
+from tests.harness.commands import quorate, run
+from tests.harness.process import Process
+from tests.harness.waiting import eventually
 
 PGBOUNCER = pathlib.Path(os.environ.get("QUORATE_PGBOUNCER", ROOT / "build/tools/pgbouncer/usr/sbin/pgbouncer"))
 TIMEOUT_S = 60
-
-
-def eventually(condition):
-    """Returns the first result that is true."""
-    deadline = time.monotonic() + TIMEOUT_S
-    while not (result := condition()):
-        assert time.monotonic() < deadline, "it did not happen in time"
-        time.sleep(0.02)
-    return result
 
 
 @contextlib.contextmanager
@@ -35,15 +28,7 @@ def concurrent_start(server):
 
 def failed_start(uri, *flags):
     """Returns what the process has said."""
-    ended = subprocess.run(
-        [BINARY, "serve", "--listen", "127.0.0.1:0", "--engine", "postgres", "--db", uri, *flags],
-        capture_output=True,
-        text=True,
-        timeout=TIMEOUT_S,
-        check=False,
-    )
-    assert ended.returncode == 2, ended.stderr
-    return ended.stderr
+    return quorate("serve", "--listen", "127.0.0.1:0", "--engine", "postgres", "--db", uri, *flags, status=2).stderr
 
 
 def uri_of(*hosts, user="postgres", database="postgres"):
@@ -87,12 +72,13 @@ def replicated(standbys):
         yield machines
 
 
-class Pooler(contextlib.AbstractContextManager):
+class Pooler(Process):
     """PgBouncer before the server whose socket is in `target`. It has its defaults, but for `settings`."""
 
     def __init__(self, target, **settings):
         assert PGBOUNCER.exists(), "there is no PgBouncer; `./dev test api` installs it"
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix="quorate-pooler-"))
+        super().__init__(self.folder / "log")
         self.host = str(self.folder).replace("/", "%2F")
         self._settings = {
             "unix_socket_dir": self.folder,
@@ -106,10 +92,7 @@ class Pooler(contextlib.AbstractContextManager):
         if os.geteuid() == 0:  # as which it does not run
             shutil.chown(self.folder, "postgres")
             user = ["-u", "postgres"]
-        with open(self.folder / "log", "wb") as log:
-            self._process = subprocess.Popen([PGBOUNCER, *user, self.folder / "pgbouncer.ini"], stderr=log)
-        eventually(lambda: "process up" in self.log() or self._process.poll() is not None)
-        assert self._process.poll() is None, self.log()
+        self.launch([PGBOUNCER, *user, self.folder / "pgbouncer.ini"]).wait_log("process up")
 
     def _write_settings(self, target):
         lines = [
@@ -120,18 +103,14 @@ class Pooler(contextlib.AbstractContextManager):
         ]
         (self.folder / "pgbouncer.ini").write_text("\n".join(lines) + "\n")
 
-    def log(self):
-        return (self.folder / "log").read_text()
-
     def lead_to(self, target):
         """Its clients stay connected."""
         self._write_settings(target)
         self.admin("RELOAD")
 
     def admin(self, command):
-        subprocess.run(["psql", "-q", uri_of(self, database="pgbouncer"), "-c", command], check=True, timeout=TIMEOUT_S)
+        run("psql", "-q", uri_of(self, database="pgbouncer"), "-c", command)
 
     def __exit__(self, *_):
-        self._process.kill()
-        self._process.wait()
+        self.kill()
         shutil.rmtree(self.folder)

@@ -1,16 +1,14 @@
 """The real HAProxy and nginx, with the files of deploy/. Only their addresses are changed."""
 
-import contextlib
 import pathlib
 import re
-import socket
-import subprocess
-import time
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+from tests.harness.paths import ROOT
+from tests.harness.ports import free_port, is_listening
+from tests.harness.process import Process
+
 TOOLS = ROOT / "build/tools"
 SHIPPED_LISTENER = "127.0.0.1:8000"
-START_TIMEOUT_S = 60
 # What Debian's /etc/nginx/nginx.conf does, in a directory of the test.
 NGINX_MAIN = """
 daemon off;
@@ -28,12 +26,6 @@ http {
   include quorate.conf;
 }
 """
-
-
-def free_port() -> int:
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
 
 
 def shipped(name: str, port: int, nodes: list[str]) -> str:
@@ -57,31 +49,22 @@ def nginx(folder: pathlib.Path, port: int, nodes: list[str]) -> list:
 PROGRAMS = {"haproxy": haproxy, "nginx": nginx}
 
 
-class Proxy:
+class Proxy(Process):
     """Runs in front of three addresses, until its `with` block ends."""
 
     def __init__(self, name: str, folder: pathlib.Path, nodes: list[str]):
         self.name = name
         self.folder = folder / name
         self.folder.mkdir()
+        super().__init__(self.folder / "log", self.folder)
         self.host, self.port = "127.0.0.1", free_port()
         self.url = f"http://{self.host}:{self.port}"
         self.command = PROGRAMS[name](self.folder, self.port, nodes)
 
-    def log(self) -> str:
-        return (self.folder / "log").read_text(errors="replace")
-
     def __enter__(self) -> "Proxy":
-        with (self.folder / "log").open("w") as log:
-            self.process = subprocess.Popen(self.command, stdout=log, stderr=log, cwd=self.folder)
-        deadline = time.monotonic() + START_TIMEOUT_S
-        while self.process.poll() is None and time.monotonic() < deadline:
-            with contextlib.suppress(ConnectionError), socket.create_connection((self.host, self.port)):
-                return self
-            time.sleep(0.02)
-        self.__exit__()
-        raise AssertionError(f"{self.name} does not start:\n{self.log()}")
-
-    def __exit__(self, *_) -> None:
-        self.process.kill()
-        self.process.wait()
+        try:
+            self.launch(self.command).wait_for(lambda: is_listening(self.port), what=self.name)
+        except BaseException:
+            self.kill()
+            raise
+        return self

@@ -7,7 +7,8 @@ from collections.abc import Callable
 
 import requests
 from conftest import Server
-from feeds import eventually
+
+from tests.harness.waiting import eventually
 
 # An idle server still reads its timers and sockets.
 IDLE_BYTES = 4096

@@ -1,17 +1,19 @@
 """A real S3 server on the loopback address, which checks signatures: SeaweedFS or versitygw, from ./dev."""
 
 import contextlib
+import functools
 import hashlib
 import json
 import os
 import pathlib
-import socket
-import subprocess
-import time
 from collections.abc import Iterator
 
-PROGRAMS = pathlib.Path(os.environ.get("QUORATE_TEST_S3_PROGRAMS",
-                                       pathlib.Path(__file__).resolve().parents[2] / "build/tools/s3/bin"))
+from tests.harness.commands import run
+from tests.harness.paths import ROOT
+from tests.harness.ports import free_port, is_listening
+from tests.harness.process import Process
+
+PROGRAMS = pathlib.Path(os.environ.get("QUORATE_TEST_S3_PROGRAMS", ROOT / "build/tools/s3/bin"))
 KEY, SECRET, BUCKET = "AKIAQUORATE", "s3cr3t/+key", "shop-backups"
 START_TIMEOUT_S = 120
 
@@ -22,11 +24,6 @@ def environment_for(endpoint: str, **more: str) -> dict[str, str]:
     return inherited | {"AWS_ACCESS_KEY_ID": KEY, "AWS_SECRET_ACCESS_KEY": SECRET, "AWS_ENDPOINT_URL": endpoint,
                         "AWS_CONFIG_FILE": os.devnull, "AWS_SHARED_CREDENTIALS_FILE": os.devnull,
                         "no_proxy": "*"} | more
-
-
-def free_ports(count: int) -> list[int]:
-    with contextlib.ExitStack() as stack:
-        return [stack.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1] for _ in range(count)]
 
 
 def seaweedfs(folder: pathlib.Path, ports: list[int]) -> list[str]:
@@ -48,10 +45,9 @@ def versitygw(folder: pathlib.Path, ports: list[int]) -> list[str]:
 
 def put(url: str, body: str = "") -> bool:
     checksum = f"x-amz-content-sha256: {hashlib.sha256(body.encode()).hexdigest()}"
-    done = subprocess.run(["curl", "--silent", "--fail", "--noproxy", "*", "--max-time", "60", "--request", "PUT",
-                           "--aws-sigv4", "aws:amz:us-east-1:s3", "--user", f"{KEY}:{SECRET}", "--header", checksum,
-                           "--header", "Content-Type: application/octet-stream", "--data-binary", body, url],
-                          capture_output=True, check=False)
+    done = run("curl", "--silent", "--fail", "--noproxy", "*", "--max-time", "60", "--request", "PUT",
+               "--aws-sigv4", "aws:amz:us-east-1:s3", "--user", f"{KEY}:{SECRET}", "--header", checksum,
+               "--header", "Content-Type: application/octet-stream", "--data-binary", body, url, status=None)
     return done.returncode == 0
 
 
@@ -60,18 +56,12 @@ def s3_server(folder: pathlib.Path) -> Iterator[str]:
     """Gives the endpoint, once its bucket takes objects."""
     if not PROGRAMS.exists():
         raise FileNotFoundError(f"There is no S3 server in {PROGRAMS}. `./dev test api` installs one.")
-    ports = free_ports(8)
+    ports = [free_port() for _ in range(8)]
     command = (seaweedfs if (PROGRAMS / "weed").exists() else versitygw)(folder, ports)
     endpoint = f"http://127.0.0.1:{ports[0]}"
-    with (folder / "log").open("wb") as log, subprocess.Popen(command, stdout=log, stderr=log, cwd=folder) as process:
-        try:
-            deadline = time.monotonic() + START_TIMEOUT_S
-            # A new SeaweedFS takes its first object at once, but holds up the next one for 13 s.
-            for name, body in (("", ""), ("/ready/first", "x" * 10_000), ("/ready/second", "x" * 10_000)):
-                while not put(f"{endpoint}/{BUCKET}{name}", body):
-                    if process.poll() is not None or time.monotonic() > deadline:
-                        raise RuntimeError(f"The S3 server did not start:\n{(folder / 'log').read_text()}")
-                    time.sleep(0.1)
-            yield endpoint
-        finally:
-            process.kill()
+    with Process(folder / "log", folder).launch(command) as server:
+        server.wait_for(lambda: is_listening(ports[0]), START_TIMEOUT_S, "the S3 server")
+        # A new SeaweedFS takes its first object at once, but holds up the next one for 13 s.
+        for name, body in (("", ""), ("/ready/first", "x" * 10_000), ("/ready/second", "x" * 10_000)):
+            server.wait_for(functools.partial(put, f"{endpoint}/{BUCKET}{name}", body), START_TIMEOUT_S, "the bucket")
+        yield endpoint

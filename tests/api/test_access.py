@@ -15,6 +15,8 @@ import requests
 from conftest import Server
 from contract import operations
 
+from tests.harness.waiting import eventually
+
 ADMIN = "an-admin-token-that-tests-use"
 PASSWORD = "correct horse battery staple"
 ROLES = ("none", "read", "write", "admin")
@@ -286,8 +288,8 @@ def test_a_retry_that_is_not_let_in_does_not_say_that_nothing_was_applied(access
 def test_the_same_password_again_logs_nobody_out(access):
     access.put("/v1/users/again", {"role": "write", "password": PASSWORD})
     access.must_write("CREATE TABLE again (id INTEGER PRIMARY KEY)")
-    while access.get("/v1/cluster", headers=basic("again")).status_code == 429:
-        time.sleep(0.5)  # because of the wrong passwords of other tests
+    # The wrong passwords of other tests may still count.
+    eventually(lambda: access.get("/v1/cluster", headers=basic("again")).status_code != 429, poll_s=0.5)
     over = threading.Event()
     answers = set()
 

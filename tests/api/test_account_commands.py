@@ -1,9 +1,8 @@
 """`quorate user`, `quorate token` and `quorate certs`, as an admin types them."""
 
-import subprocess
-
 import pytest
-from conftest import BINARY
+
+from tests.harness.commands import quorate
 
 PASSWORD = "a long password"
 
@@ -14,9 +13,7 @@ def run(make_server):
     url = make_server().url
 
     def run(*arguments, pipe="", status=0, **environment):
-        done = subprocess.run([BINARY, *arguments], env={"QUORATE_URL": url, **environment}, input=pipe, text=True,
-                              capture_output=True, timeout=60)
-        assert done.returncode == status, done
+        done = quorate(*arguments, env={"QUORATE_URL": url, **environment}, input=pipe, status=status)
         return done.stdout + done.stderr
 
     run("user", "set", "root", "--role", "admin", "--password", pipe=PASSWORD)

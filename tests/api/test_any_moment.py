@@ -11,8 +11,10 @@ import time
 
 import pytest
 
-from backups import EVERY, PATIENCE_S, metric, run, wait_for_backup
+from backups import EVERY, metric, run, wait_for_backup
 from conftest import BINARY, Server
+
+from tests.harness.waiting import PATIENCE_S, eventually
 
 CONTENT = "SELECT group_concat(a || b) FROM (SELECT a, b FROM t ORDER BY a)"
 
@@ -208,10 +210,7 @@ def test_files_that_vanish_are_noticed(make_server, tmp_path):
     target.rename(tmp_path / "unmounted")
     target.mkdir()
     server.must_write("INSERT INTO t VALUES (1)")
-    deadline = time.monotonic() + PATIENCE_S
-    while "have vanished" not in server.log():
-        assert time.monotonic() < deadline, server.log()
-        time.sleep(0.05)
+    server.wait_log("have vanished")
     target.rmdir()
     (tmp_path / "unmounted").rename(target)
     server.must_write("INSERT INTO t VALUES (2)")
@@ -277,10 +276,7 @@ def test_directories_of_others_are_skipped(make_server, tmp_path):
 
 
 def wait_for_snapshots(target, count):
-    deadline = time.monotonic() + PATIENCE_S
-    while len(list(target.rglob("snapshot-*"))) < count:
-        assert time.monotonic() < deadline
-        time.sleep(0.02)
+    eventually(lambda: len(list(target.rglob("snapshot-*"))) >= count)
 
 
 def test_a_server_that_stops_completes_its_backup(make_server, tmp_path):

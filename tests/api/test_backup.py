@@ -5,10 +5,11 @@ import contextlib
 import os
 import socket
 import sqlite3
-import time
 
 import pytest
 from conftest import assert_problem
+
+from tests.harness.waiting import eventually
 
 OCTETS = {"Content-Type": "application/octet-stream"}
 
@@ -37,13 +38,6 @@ def make_database(path, rows=3):
         database.executemany("INSERT INTO brought (text) VALUES (?)", [(f"row {i} " + "x" * 1000,) for i in range(rows)])
     database.close()
     return path.read_bytes()
-
-
-def wait_for(condition, seconds=20):
-    deadline = time.monotonic() + seconds
-    while not condition():
-        assert time.monotonic() < deadline
-        time.sleep(0.02)
 
 
 def pieces_left(server):
@@ -169,8 +163,8 @@ def test_an_upload_that_is_broken_off_leaves_nothing_behind(own):
     with socket.create_connection((host, int(port))) as client:
         client.sendall(b"POST /v1/restore HTTP/1.1\r\nHost: x\r\nContent-Type: application/octet-stream\r\n"
                        b"Content-Length: 9000000\r\n\r\n" + b"x" * 3_000_000)
-        wait_for(lambda: pieces_left(own))
-    wait_for(lambda: not pieces_left(own))
+        eventually(lambda: pieces_left(own), timeout_s=20)
+    eventually(lambda: not pieces_left(own), timeout_s=20)
     assert own.rows("SELECT count(*) FROM t") == [[0]]
 
 
@@ -222,9 +216,8 @@ def test_one_that_breaks_off_changes_nothing(own, tmp_path):
     with pytest.raises(EOFError):
         restore(own, half())
     assert own.rows("SELECT count(*) FROM t") == [[0]]
-    deadline = time.monotonic() + 20
-    while restore(own, data).status_code == 429 and time.monotonic() < deadline:
-        time.sleep(0.05)  # until the server has seen that nobody is there any more
+    # Until the server has seen that nobody is there any more.
+    eventually(lambda: restore(own, data).status_code != 429, timeout_s=20)
     assert own.rows("SELECT count(*) FROM brought") == [[3000]]
 
 

@@ -8,7 +8,7 @@ import threading
 
 import pytest
 
-from backups import EVERY, report, restored_rows, run, wait_for_backup, wait_for_failure, wait_until
+from backups import EVERY, report, restored_rows, run, wait_for_backup, wait_for_failure
 from s3_server import BUCKET, KEY, SECRET, environment_for
 from s3_stand_ins import StrictBucket
 
@@ -48,7 +48,7 @@ def squeeze_until(server, disk, condition):
         if shutil.disk_usage(disk).free > 3 * MIB:
             leave_free(disk, 2)
         return condition()
-    wait_until(server, is_done)
+    server.wait_for(is_done)
 
 
 def add_rows(server, megabytes):
@@ -62,7 +62,7 @@ def segments(disk):
 def test_a_low_disk_has_the_log_backed_up_before_it_is_dropped(serve, disk, tmp_path):
     place = tmp_path / "backups"
     server = serve("--backup-to", place, "--backup-every-ms", 600_000)
-    wait_until(server, lambda: report(server).get("index"))
+    server.wait_for(lambda: report(server).get("index"))
     indexes = add_rows(server, 20)
     oldest = min(segments(disk))
     squeeze_until(server, disk, lambda: not oldest.exists())
@@ -81,9 +81,9 @@ def test_a_backup_that_has_lost_its_log_resumes_without_room_for_a_copy(serve, d
     assert leave_free(disk, 20)
     (tmp_path / "unmounted").rename(place)
     wait_for_backup(server)
-    wait_until(server, lambda: server.write("DELETE FROM t WHERE id = 1").ok)
+    server.wait_for(lambda: server.write("DELETE FROM t WHERE id = 1").ok)
     wait_for_backup(server)
-    wait_until(server, lambda: report(server)["state"] == "up_to_date")
+    server.wait_for(lambda: report(server)["state"] == "up_to_date")
     assert restored_rows(place, tmp_path / "r.db", ROWS) == server.rows(ROWS)
     assert run("backup", "list", "--from", place).stdout.count("snapshot of") == 2
 
@@ -104,7 +104,7 @@ def held_snapshot(serve):
     with StrictBucket(BUCKET, KEY, SECRET) as bucket:
         bucket.fault, environment = hold_parts, environment_for(bucket.url)
         server = serve("--backup-to", f"s3://{BUCKET}", *EVERY, environment=environment)
-        wait_until(server, is_held.is_set)
+        server.wait_for(is_held.is_set)
         try:
             yield server
         finally:
@@ -120,10 +120,10 @@ def test_a_slow_upload_does_not_keep_clients_from_deleting(serve, disk):
         assert not list(disk.glob("*.backup-snapshot*"))
         # New rows would bypass the WAL.
         server.must_write("UPDATE t SET v = randomblob(length(v)) WHERE id <= 3")
-        wait_until(server, lambda: (disk / "data.db-wal").stat().st_size > MIB)
+        server.wait_for(lambda: (disk / "data.db-wal").stat().st_size > MIB)
         squeeze_until(server, disk, lambda: (disk / "data.db-wal").stat().st_size < MIB)
         assert leave_free(disk, 20)
-        wait_until(server, lambda: server.write("DELETE FROM t WHERE id = 1").ok)
+        server.wait_for(lambda: server.write("DELETE FROM t WHERE id = 1").ok)
 
 
 def test_a_snapshot_is_copied_if_much_is_written_during_its_upload(serve):

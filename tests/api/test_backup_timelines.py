@@ -7,7 +7,7 @@ import threading
 
 import pytest
 
-from backups import EVERY, metric, report, restored_rows, run, wait_for_backup, wait_until
+from backups import EVERY, metric, report, restored_rows, run, wait_for_backup
 from s3_server import BUCKET, KEY, SECRET, environment_for
 from s3_stand_ins import StrictBucket
 
@@ -39,7 +39,7 @@ def status_of(server):
 
 def timeline_of(server):
     """As its status names it."""
-    return wait_until(server, lambda: re.search(r"--cluster-id (shop\S*)\.", status_of(server)))[1]
+    return server.wait_for(lambda: re.search(r"--cluster-id (shop\S*)\.", status_of(server)))[1]
 
 
 def check_restores(server, place, timeline, *options, environment=None):
@@ -110,7 +110,7 @@ def test_a_clone_that_takes_over_during_an_upload_mixes_nothing(twins):
         original.start().must_write("INSERT INTO t VALUES ('original')")
         assert original.stop() == 0
         original.flags, bucket.fault = flags, hold_first_log
-        wait_until(original.start(), is_held.is_set)
+        original.start().wait_for(is_held.is_set)
         bucket.objects.pop("shop/keeper", None)
         add(clone.start(), "clone")
         may_go_on.set()

@@ -6,7 +6,7 @@ import urllib.parse
 
 import pytest
 
-from backups import EVERY, metric, run, wait_for_backup, wait_until
+from backups import EVERY, metric, run, wait_for_backup
 from s3_server import BUCKET, environment_for
 from s3_stand_ins import Response, Service, StrictBucket, refusal
 
@@ -92,7 +92,7 @@ def test_keys_of_a_role_are_kept_until_they_are_refused(make_server, bucket, iss
 def test_keys_are_renewed_without_being_refused(make_server, issuer, tmp_path):
     issuer.lifetime_s = 2
     server = make_server("--backup-to", f"s3://{BUCKET}", *EVERY, environment=role_environment("web", issuer, tmp_path))
-    wait_until(server, lambda: write_and_back_up(server) or len(issuer.issued) > 1)
+    server.wait_for(lambda: write_and_back_up(server) or len(issuer.issued) > 1)
 
 
 def test_a_source_is_retried_and_its_refusal_is_named(issuer, tmp_path):

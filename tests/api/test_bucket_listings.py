@@ -2,7 +2,7 @@
 
 import urllib.parse
 
-from backups import EVERY, metric, restored_rows, run, wait_for_backup, wait_until
+from backups import EVERY, metric, restored_rows, run, wait_for_backup
 from s3_server import BUCKET, KEY, SECRET, environment_for, s3_server
 from s3_stand_ins import Relay, StrictBucket, refusal
 from test_databases import create
@@ -45,7 +45,7 @@ def count_pages_with_databases(make_server, tmp_path, service):
     service.fault = sent.append
     server = make_server("--db", tmp_path / "tenants.db", "--backup-to", place, *EVERY, folder="tenants",
                          environment=environment)
-    wait_until(server, lambda: metric(server, "quorate_backup_index"))
+    server.wait_for(lambda: metric(server, "quorate_backup_index"))
     assert server.stop() == 0
     files = {request.target for request in sent if request.method == "PUT" and "/databases/" not in request.target}
     sent.clear()

@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from backups import EVERY, metric, report, restored_rows, run, wait_for_backup, wait_for_failure, wait_until
+from backups import EVERY, metric, report, restored_rows, run, wait_for_backup, wait_for_failure
 from s3_server import BUCKET, KEY, SECRET, environment_for, s3_server
 from s3_stand_ins import Relay, Response, StrictBucket, refusal
 
@@ -147,13 +147,13 @@ def test_failing_snapshots_are_reported_until_one_succeeds_and_are_spaced_out(se
             return refusal(403, "AccessDenied")
         return None
     strict.fault = refuse_snapshots
-    wait_until(server, lambda: len(attempts) >= 4)
+    server.wait_for(lambda: len(attempts) >= 4)
     assert attempts[3] - attempts[2] > 0.39
     add_files(server, 2)
     assert "A snapshot failed" in report(server)["detail"] and "up to date again" not in server.log()
     assert run("status", "--url", server.url).returncode == 1
     strict.fault = lambda _: None
-    wait_until(server, lambda: "up to date again" in server.log())
+    server.wait_for(lambda: "up to date again" in server.log())
 
 
 def test_a_bucket_that_refuses_to_delete_still_gets_new_writes(serve, strict, tmp_path):
@@ -176,12 +176,12 @@ def test_a_backup_that_hangs_is_late(serve, strict):
     strict.fault = hang
     try:
         add_rows(server)
-        wait_until(server, lambda: report(server)["state"] == "late")
+        server.wait_for(lambda: report(server)["state"] == "late")
         status = run("status", "--url", server.url)
         assert status.returncode == 1 and "Backup: late" in status.stdout
     finally:
         is_hanging.clear()
-    wait_until(server, lambda: run("status", "--url", server.url).returncode == 0)
+    server.wait_for(lambda: run("status", "--url", server.url).returncode == 0)
 
 
 @pytest.mark.parametrize("prefix", ["plain", ODD_PREFIX])

@@ -9,7 +9,9 @@ import pytest
 import requests
 from conftest import assert_problem
 from event_stream import EventStream
-from feeds import caught_up, changes_of, eventually, insert_many, keep_history, metric, page, stream
+from feeds import caught_up, changes_of, insert_many, keep_history, metric, page, stream
+
+from tests.harness.waiting import eventually
 
 
 @pytest.fixture(scope="module", autouse=True)

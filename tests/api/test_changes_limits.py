@@ -10,7 +10,6 @@ from feeds import (
     caught_up,
     changes_of,
     deaf_subscriber,
-    eventually,
     insert_many,
     keep_history,
     live,
@@ -18,6 +17,8 @@ from feeds import (
     page,
     stream,
 )
+
+from tests.harness.waiting import eventually
 
 TABLE = "CREATE TABLE item (id INTEGER PRIMARY KEY, body)"
 MIB = 1 << 20

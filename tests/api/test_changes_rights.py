@@ -7,7 +7,9 @@ import time
 import pytest
 import requests
 from conftest import assert_problem
-from feeds import bearer, caught_up, eventually, keep_history, live, metric, new_token, require_logins, set_user, stream
+from feeds import bearer, caught_up, keep_history, live, metric, new_token, require_logins, set_user, stream
+
+from tests.harness.waiting import eventually
 
 WRITE = ("INSERT INTO own (word) VALUES ('mine')", "INSERT INTO secret (word) VALUES ('hidden')")
 

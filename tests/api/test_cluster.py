@@ -1,20 +1,20 @@
 """The cluster's state, its mode, and the comparison of its nodes."""
 
-import time
-
 import pytest
 
 from conftest import assert_problem
 
+from tests.harness.waiting import eventually
+
 
 def test_the_state(server):
     server.must_write("CREATE TABLE IF NOT EXISTS t (a)")
-    cluster = server.wait_caught_up()
+
     # The leader can show a follower's index before its digest.
-    deadline = time.monotonic() + 30
-    while len({node["digest"] for node in cluster["nodes"]}) > 1 and time.monotonic() < deadline:
-        time.sleep(0.02)
-        cluster = server.wait_caught_up()
+    def settled():
+        seen = server.wait_caught_up()
+        return len({node["digest"] for node in seen["nodes"]}) == 1 and seen
+    cluster = eventually(settled)
     assert cluster["cluster_id"] and cluster["term"] > 0 and cluster["commit_index"] > 0
     assert cluster["mode"] == "quorum"
     nodes = {node["id"]: node for node in cluster["nodes"]}

@@ -2,26 +2,25 @@
 
 import contextlib
 import json
-import os
 import pathlib
 import re
 import signal
 import sqlite3
 import subprocess
-import time
 
 import pytest
 
 from conftest import BINARY, ROOT
 
+from tests.harness import commands
+from tests.harness.waiting import wait_until
 
 TIMEOUT_S = 60
 
 
 def run(*arguments, environment=None, cwd=None):
-    clean = {key: value for key, value in os.environ.items() if not key.startswith("QUORATE_")}
-    return subprocess.run([str(BINARY), *map(str, arguments)], text=True, capture_output=True, timeout=TIMEOUT_S, cwd=cwd,
-                          env={**clean, **(environment or {})})
+    return commands.quorate(*arguments, status=None, timeout_s=TIMEOUT_S, cwd=cwd,
+                            env=commands.environment(**environment or {}))
 
 
 def test_help_and_version():
@@ -267,12 +266,7 @@ def test_sighup_takes_over_what_can_change(make_server, tmp_path):
     origin = {"Origin": "https://app.example"}
 
     def logged(text):
-        deadline = time.monotonic() + TIMEOUT_S
-        while time.monotonic() < deadline:
-            if any(text in json.loads(line)["message"] for line in server.log().splitlines()):
-                return True
-            time.sleep(0.02)
-        return False
+        return wait_until(lambda: any(text in json.loads(line)["message"] for line in server.log().splitlines()))
 
     def reload(text, expected):
         config.write_text(text)

@@ -3,11 +3,13 @@
 import json
 import os
 import subprocess
-import time
 
 import pytest
 from conftest import BINARY, assert_problem
 from raw_http import Connection
+
+from tests.harness.commands import quorate
+from tests.harness.waiting import eventually
 
 ALL_ENGINES = True
 
@@ -60,8 +62,8 @@ def no_table(server):
 def shell(server, tmp_path):
     def run(data, options=""):
         (tmp_path / "t.csv").write_bytes(data.encode() if isinstance(data, str) else data)
-        return subprocess.run([BINARY, "sql", "--url", server.url, f".import {options} {tmp_path}/t.csv t"], text=True,
-                              capture_output=True, timeout=60, check=False, env={"XDG_STATE_HOME": str(tmp_path)})
+        return quorate("sql", "--url", server.url, f".import {options} {tmp_path}/t.csv t", status=None,
+                       env={"XDG_STATE_HOME": str(tmp_path)})
 
     return run
 
@@ -225,10 +227,7 @@ def test_an_upload_that_is_broken_off_leaves_no_table(server):
         connection.send("POST /v1/ingest?table=t&create=true&rows_per_transaction=100 HTTP/1.1\r\nHost: x\r\n"
                         "Content-Type: text/csv\r\nContent-Length: 9999999\r\n\r\ntext\n" + f"{'x' * 1000}\n" * 4_500)
         assert connection.response(head_only=True)[0] == 200
-    deadline = time.monotonic() + 30
-    while has_table(server):
-        assert time.monotonic() < deadline
-        time.sleep(0.05)
+    eventually(lambda: not has_table(server), timeout_s=30)
 
 
 @pytest.mark.parametrize("again", [{"key": "once"}, {"skip_rows": 2}], ids=["key", "skip_rows"])

@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 import requests
-from backups import EVERY, report, restored_rows, run, wait_for_backup, wait_until
+from backups import EVERY, report, restored_rows, run, wait_for_backup
 from conftest import Server, assert_problem
 from test_databases import FILE, Tenant, create
 
@@ -58,8 +58,8 @@ def indexes_of(tmp_path: Path, kind: str) -> list[int]:
 def wait_for_manifest(server: Server, tmp_path: Path) -> int:
     """Until one has everything that is committed now."""
     index = wait_for_backup(server)
-    wait_until(server, lambda: any(int(path.name.split("-")[3]) >= index
-                                   for path in tmp_path.glob("backups/*/manifest-*")))
+    server.wait_for(lambda: any(int(path.name.split("-")[3]) >= index
+                                        for path in tmp_path.glob("backups/*/manifest-*")))
     return index
 
 
@@ -74,7 +74,7 @@ def refused(server: Server, source: str, at: object, status: int, code: str, **m
 
 def test_a_dropped_table_comes_back_while_its_database_serves(make_server: MakeServer, tmp_path: Path) -> None:
     server = make_server("--backup-to", tmp_path / "backups", "--backup-every-ms", 600_000)
-    wait_until(server, lambda: report(server).get("index"))
+    server.wait_for(lambda: report(server).get("index"))
     shop = with_row(server, "shop", "kept")
     before = now()
     shop.must_write("DROP TABLE t", "CREATE TABLE later (a)")
@@ -174,8 +174,8 @@ def test_an_idle_database_outlives_the_log_and_a_deleted_one_expires(make_server
     server.restart()
     insert(Tenant(server, busy.name), 2)
     wait_for_manifest(server, tmp_path)
-    wait_until(server, lambda: not parts_of(tmp_path, ids["gone"]) and len(parts_of(tmp_path, ids["busy"])) == 1
-               and all(first > written for first in indexes_of(tmp_path, "log")))
+    server.wait_for(lambda: not parts_of(tmp_path, ids["gone"]) and len(parts_of(tmp_path, ids["busy"])) == 1
+                    and all(first > written for first in indexes_of(tmp_path, "log")))
     assert parts_of(tmp_path, ids["idle"]) == [idle] and len(list((tmp_path / "backups").iterdir())) == 1
     assert server.stop() == 0
     for other in (*parts_of(tmp_path, ids["busy"]), *tmp_path.glob("backups/*/part-*")):
@@ -195,7 +195,7 @@ def test_a_gap_in_the_log_is_followed_by_new_snapshots(make_server: MakeServer, 
     missed = insert(Tenant(server, "shop"), 2)
     first_segment = min(tmp_path.glob("data.db-log/*.segment"))
     filler = create(server, "filler", "CREATE TABLE t AS SELECT 1 AS b")
-    wait_until(server, lambda: filler.must_write("UPDATE t SET b = randomblob(2e6)") and not first_segment.exists())
+    server.wait_for(lambda: filler.must_write("UPDATE t SET b = randomblob(2e6)") and not first_segment.exists())
     assert server.session.delete(server.url + "/v1/databases/filler").status_code == 204
     assert server.stop() == 0
     server = serve(make_server, tmp_path)
@@ -217,7 +217,7 @@ def test_a_damaged_log_is_followed_by_new_snapshots(make_server: MakeServer, tmp
     assert server.stop() == 0
     next(tmp_path.glob(f"backups/*/log-{lost:016}-*")).write_bytes(b"damaged")
     server = serve(make_server, tmp_path)
-    wait_until(server, lambda: indexes_of(tmp_path, "manifest"))
+    server.wait_for(lambda: indexes_of(tmp_path, "manifest"))
     insert(Tenant(server, "shop"), 4)
     assert fork(server, "all", "shop", now()).rows(ROWS) == [[1], [2], [3], [4]]
     assert fork(server, "early", "shop", early).rows(ROWS) == [[1]]
@@ -241,7 +241,7 @@ def test_a_lost_snapshot_of_an_idle_database_is_replaced(make_server: MakeServer
         part.write_bytes(b"damaged")
     if harm != "missing":
         server = serve(make_server, tmp_path)
-    wait_until(server, lambda: set(parts_of(tmp_path, idle)) - {part})
+    server.wait_for(lambda: set(parts_of(tmp_path, idle)) - {part})
     wait_for_backup(server)
     assert restored_rows(tmp_path / "backups", tmp_path / "r.db", ROWS, "--database", "idle") == [[7]]
     assert "the database idle is missing or damaged" in server.log() and parts_of(tmp_path, sound) == kept

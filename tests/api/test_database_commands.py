@@ -3,9 +3,7 @@
 import contextlib
 import http.server
 import json
-import os
 import sqlite3
-import subprocess
 import threading
 import urllib.parse
 
@@ -14,14 +12,13 @@ import pytest
 from conftest import BINARY
 from terminal import Terminal
 
+from tests.harness import commands
+
 ITEMS = "CREATE TABLE item (name TEXT); INSERT INTO item VALUES ('tea')"
 
 
 def run(*arguments, status=0, given="", **variables):
-    inherited = {name: value for name, value in os.environ.items() if not name.startswith("QUORATE_")}
-    done = subprocess.run([BINARY, *map(str, arguments)], input=given, capture_output=True, text=True, timeout=60,
-                          env=inherited | variables, check=False)
-    assert done.returncode == status, done
+    done = commands.quorate(*arguments, input=given, env=commands.environment(**variables), status=status)
     return done.stdout + done.stderr
 
 

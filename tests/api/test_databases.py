@@ -16,6 +16,8 @@ import requests
 from conftest import POSTGRES, PostgresServer, Server, assert_problem
 from event_stream import EventStream
 
+from tests.harness.waiting import eventually
+
 FILE = {"Content-Type": "application/octet-stream"}
 INTERACTIVE = "/v1/transactions/interactive"
 PATIENCE_S = 30
@@ -64,10 +66,7 @@ def assert_full(response: requests.Response) -> None:
 
 
 def wait_for(condition: Callable[[], object]) -> None:
-    deadline = time.monotonic() + PATIENCE_S
-    while not condition():
-        assert time.monotonic() < deadline
-        time.sleep(0.05)
+    eventually(condition, timeout_s=PATIENCE_S)
 
 
 def metric(server: Server, name: str) -> float:
@@ -101,10 +100,7 @@ def test_a_database_is_created_described_and_deleted(server: Server) -> None:
     tenant = Tenant(server, "Life_1.x-y")
     tenant.must_write(TABLE, "INSERT INTO t VALUES (1, 'a')")
     # The leader may respond before it applies the write.
-    deadline = time.monotonic() + PATIENCE_S
-    while server.get("/v1/databases/Life_1.x-y").json()["bytes"] < 8192:
-        assert time.monotonic() < deadline
-        time.sleep(0.01)
+    wait_for(lambda: server.get("/v1/databases/Life_1.x-y").json()["bytes"] >= 8192)
     assert_taken(server.put("/v1/databases/Life_1.x-y", {}))
     assert_unknown(Tenant(server, "life_1.x-y").query("SELECT 1"))
     delete(server, tenant.name)

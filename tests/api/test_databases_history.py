@@ -12,9 +12,11 @@ import pytest
 
 from conftest import Server, assert_problem
 from event_stream import Refused
-from feeds import caught_up, changes_of, eventually, keep_history, live, metric, page
+from feeds import caught_up, changes_of, keep_history, live, metric, page
 from shape_client import Shape
 from webhook_receiver import Receiver
+
+from tests.harness.waiting import eventually
 
 FLAGS = ["--webhook-hosts", "127.0.0.1", "--webhook-max-pause-ms", "50", "--feed-progress-ms", "200"]
 TABLE = "CREATE TABLE t (id INTEGER PRIMARY KEY, value)"

@@ -7,9 +7,9 @@ import subprocess
 
 import pytest
 import requests
-from backups import wait_until
-from conftest import BINARY
 from tenants import ADMIN, bearer, must, send, serving_tenants, tenant, write
+
+from tests.harness.commands import environment, quorate
 
 NUMBERS = itertools.count()
 TABLE = "CREATE TABLE n (id INTEGER PRIMARY KEY, v UNIQUE ON CONFLICT REPLACE)"
@@ -26,7 +26,7 @@ def folder(tmp_path_factory):
 @pytest.fixture(scope="module")
 def server(folder):
     with serving_tenants(folder, "--backup-to", str(folder / "backup"), "--backup-every-ms", "200") as running:
-        wait_until(running, lambda: running.get("/v1/log").ok)
+        running.wait_for(lambda: running.get("/v1/log").ok)
         yield running
 
 
@@ -52,8 +52,8 @@ class Database:
         return [line for line in lines if line["type"] == kind]
 
     def run(self, *words, text=""):
-        return subprocess.run([BINARY, *map(str, words), "--url", self.server.url], input=text, capture_output=True,
-                              text=True, timeout=120, env={**os.environ, "QUORATE_TOKEN": ADMIN})
+        return quorate(*words, "--url", self.server.url, input=text, status=None, timeout_s=120,
+                       env=environment(QUORATE_TOKEN=ADMIN))
 
     def reversal(self, *words, table="n"):
         return self.run("db", "diff", self.name, "--from", self.start, "--table", table, "--reverse-sql", *words)
@@ -286,4 +286,4 @@ def test_a_client_that_leaves_leaves_nothing_behind(server, folder):
     url = f"{server.url}/db/{database.name}/v1/diff?from={database.start}&limit=50"
     with requests.get(url, headers=bearer(ADMIN), stream=True, timeout=60) as response:
         assert response.ok and directories()
-    wait_until(server, lambda: not directories())
+    server.wait_for(lambda: not directories())

@@ -5,7 +5,7 @@ import subprocess
 import sys
 from typing import Any
 
-from backups import EVERY, run, wait_for_backup, wait_until
+from backups import EVERY, run, wait_for_backup
 from conftest import ROOT
 from tenants import create
 
@@ -22,7 +22,7 @@ def test_the_parent_of_every_directory_that_stays_is_synced(make_server: Any, tm
     server = make_server("--db", "deep/below/n1.db", "--backup-to", place, *EVERY, "--backup-snapshot-every-ms", 300,
                          environment=environment)
     create(server, "shop")
-    wait_until(server, lambda: list(place.glob("*/databases")))
+    server.wait_for(lambda: list(place.glob("*/databases")))
     wait_for_backup(server)
     assert server.stop() == 0
     for command in (("restore", "--from", place, "--db", tmp_path / "restored/below/n1.db"),

@@ -4,9 +4,10 @@ import fcntl
 import os
 import struct
 import subprocess
-import time
 
 import pytest
+
+from tests.harness.waiting import eventually
 
 EXT4_IOC_SHUTDOWN = 0x8004587D  # what the kernel does after a fatal error: every access fails
 WITHOUT_FLUSHING = struct.pack("I", 2)
@@ -45,8 +46,5 @@ def test_the_other_nodes_go_on_without_it(disk, make_server):
     def is_down():
         states = {node["id"]: node["state"] for node in server.get("/v1/cluster").json()["nodes"]}
         return states["n1"] == states["n3"] == "running" and states["n2"] != "running"
-    deadline = time.monotonic() + 20
-    while not is_down() and time.monotonic() < deadline:
-        time.sleep(0.1)
-    assert is_down(), server.get("/v1/cluster").text
+    eventually(is_down, lambda: server.get("/v1/cluster").text, timeout_s=20)
     assert server.rows("SELECT count(*) FROM t") == [[31]]

@@ -8,7 +8,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
-from backups import EVERY, report, restored_rows, run, wait_for_backup, wait_until
+from backups import EVERY, report, restored_rows, run, wait_for_backup
 from conftest import Server
 from test_databases import Tenant, create
 
@@ -43,7 +43,7 @@ class Pair:
 
     def insert(self, name: str, value: int) -> int:
         sql = f"INSERT INTO t SELECT {value} EXCEPT SELECT a FROM t"
-        return wait_until(self.server, lambda: self[name].write(sql)).json()["index"]
+        return self.server.wait_for(lambda: self[name].write(sql)).json()["index"]
 
     def restored(self, name: str, *options: object) -> list[object]:
         self.restores += 1
@@ -54,8 +54,8 @@ class Pair:
         return sorted(self.place.glob("*/part-*" if self.name == "main" else "*/databases/*"))
 
     def wait_for_others(self, index: int) -> dict:
-        return wait_until(self.server, lambda: (backup := report(self.server)).get("databases", {}).get("index", 0)
-                          >= index and backup)
+        return self.server.wait_for(lambda: (backup := report(self.server)).get("databases", {}).get("index", 0)
+                                    >= index and backup)
 
     def verify(self) -> subprocess.CompletedProcess:
         return run("backup", "verify", "--from", self.place, "--directory", self.directory)
@@ -82,7 +82,7 @@ def test_a_flipped_bit_in_the_only_copy_is_followed_by_a_snapshot(pair: Pair, is
     pair.file.write_bytes(pair.file.read_bytes().replace(b"first row", b"first rov"))
     if not is_watched:
         pair.start(backs_up=False)
-        wait_until(pair.server, lambda: pair[pair.name].post("/v1/query", {"sql": ROWS}))
+        pair.server.wait_for(lambda: pair[pair.name].post("/v1/query", {"sql": ROWS}))
         pair.stop()
     pair.start()
     pair.insert(pair.name, 3)
@@ -114,8 +114,8 @@ def test_the_last_snapshot_of_a_damaged_database_does_not_expire(pair: Pair) -> 
     pair.start("--backup-snapshot-every-ms", 200, "--backup-keep-ms", 1)
     pair.insert(pair.other, 3)
     former = pair.server.log().count("a manifest of")
-    wait_until(pair.server, lambda: pair.server.log().count("a manifest of") >= former + 3)
-    backup = wait_until(pair.server, lambda: (each := report(pair.server)).get("state") == "failing" and each)
+    pair.server.wait_for(lambda: pair.server.log().count("a manifest of") >= former + 3)
+    backup = pair.server.wait_for(lambda: (each := report(pair.server)).get("state") == "failing" and each)
     assert backup["databases"]["unrestorable"] == [] and f"database {pair.name}" in backup["detail"]
     pair.stop()
     assert (pair.restored(pair.name), pair.restored(pair.other)) == ([FIRST, 2], [FIRST, 3])
@@ -129,13 +129,13 @@ def test_the_last_complete_point_outlasts_a_gap_and_a_lost_copy(pair: Pair) -> N
     pair.start("--log-retain-bytes", 20_000, backs_up=False)
     segment = min(path for path in pair.directory.glob("data.db-log/*") if path.name[0].isdigit())
     pair["main"].must_write("CREATE TABLE filling (a)")
-    wait_until(pair.server, lambda: pair["main"].write("INSERT INTO filling VALUES (randomblob(30000))")
-               and not segment.exists())
+    pair.server.wait_for(lambda: pair["main"].write("INSERT INTO filling VALUES (randomblob(30000))")
+                         and not segment.exists())
     pair.insert(pair.name, 2)
     pair.stop()
     break_table(pair.file)
     former = pair.start("--backup-snapshot-every-ms", 200, "--backup-keep-ms", 1).log().count("a manifest of")
-    wait_until(pair.server, lambda: pair.server.log().count("a manifest of") >= former + 3)
+    pair.server.wait_for(lambda: pair.server.log().count("a manifest of") >= former + 3)
     assert pair.wait_for_others(pair.insert(pair.other, 3))["databases"]["unrestorable"] == [pair.name]
     pair.stop()
     assert pair.restored(pair.name, "--to", complete) == [FIRST]
@@ -145,9 +145,9 @@ def test_the_last_complete_point_outlasts_a_gap_and_a_lost_copy(pair: Pair) -> N
 def test_a_failed_restore_check_causes_a_snapshot(pair: Pair) -> None:
     wait_for_backup(pair.start("--backup-check-every-ms", 300))
     pair.parts()[-1].write_bytes(b"damaged")
-    wait_until(pair.server, lambda: "the restore check failed" in pair.server.log())
-    wait_until(pair.server, lambda: len(pair.parts()) == 2)
-    wait_until(pair.server, lambda: report(pair.server)["restore_check"]["state"] == "passed")
+    pair.server.wait_for(lambda: "the restore check failed" in pair.server.log())
+    pair.server.wait_for(lambda: len(pair.parts()) == 2)
+    pair.server.wait_for(lambda: report(pair.server)["restore_check"]["state"] == "passed")
     assert pair.restored(pair.name) == [FIRST] and not list(pair.place.glob("*/lost-*"))
 
 
@@ -172,8 +172,8 @@ def test_points_around_a_restored_file_come_back_from_an_older_snapshot(pair: Pa
         file.execute("CREATE TABLE t AS SELECT 9 AS a")
         assert pair[pair.name].post_raw("/v1/restore", file.serialize(), "application/octet-stream").ok
     after = pair.insert(pair.name, 10)
-    wait_until(pair.server, lambda: any(int(path.name.split("-")[3]) >= after
-                                        for path in pair.place.glob("*/manifest-*") if path.suffix == ""))
+    pair.server.wait_for(lambda: any(int(path.name.split("-")[3]) >= after
+                                                  for path in pair.place.glob("*/manifest-*") if path.suffix == ""))
     pair.stop()
     assert pair.verify().returncode == 0
     for part in pair.parts()[1:]:

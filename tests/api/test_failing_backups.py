@@ -2,18 +2,19 @@
 
 import http.server
 import threading
-import time
 import uuid
 
-from backups import EVERY, PATIENCE_S, metric, run, wait_for_backup
+from backups import EVERY, metric, run, wait_for_backup
+
+from tests.harness.waiting import eventually
 
 
 def write_until(server, condition):
-    deadline = time.monotonic() + PATIENCE_S
-    while not condition():
-        assert time.monotonic() < deadline, server.log()
-        server.must_write("INSERT INTO t VALUES (1)")
-        time.sleep(0.05)
+    def holds_or_write():
+        if not (holds := condition()):
+            server.must_write("INSERT INTO t VALUES (1)")
+        return holds
+    eventually(holds_or_write, server.log, poll_s=0.05)
 
 
 def test_a_new_cluster_reports_no_failure_of_its_backup(make_server, tmp_path):
@@ -69,9 +70,7 @@ def test_a_target_that_fails_does_not_stop_writes(make_server, tmp_path):
     (tmp_path / "file").write_text("")
     server = make_server("--backup-to", tmp_path / "file/x", *EVERY)
     server.must_write("CREATE TABLE t (a, b)")
-    deadline = time.monotonic() + PATIENCE_S
-    while metric(server, "quorate_backup_failures_total") == 0 and time.monotonic() < deadline:
-        time.sleep(0.05)
+    server.wait_for(lambda: metric(server, "quorate_backup_failures_total"))
     assert "the backup is not up to date" in server.log()
     assert "The backup is not up to date" in run("status", "--url", server.url).stdout
     (tmp_path / "file").unlink()

@@ -10,7 +10,6 @@ from feeds import (
     bearer,
     caught_up,
     changes_of,
-    eventually,
     insert_many,
     keep_history,
     metric,
@@ -23,6 +22,8 @@ from feeds import (
 from shape_client import Shape
 from test_subscriber_load import endless_feed, start, ticks
 from webhook_receiver import Receiver
+
+from tests.harness.waiting import eventually
 
 REBUILD = ("CREATE TABLE next (id INTEGER PRIMARY KEY, body TEXT)", "INSERT INTO next SELECT * FROM item",
            "DROP TABLE item", "ALTER TABLE next RENAME TO item")

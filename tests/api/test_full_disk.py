@@ -11,6 +11,8 @@ import time
 import pytest
 from conftest import BINARY, Server, assert_problem
 
+from tests.harness.waiting import eventually
+
 DISK_BYTES = 48 * 1024 * 1024
 FEW_INODES = 100
 
@@ -70,10 +72,7 @@ def fill_up(file):
 
 
 def wait_for(condition, server):
-    deadline = time.monotonic() + 30
-    while not condition():
-        assert time.monotonic() < deadline, server.log()
-        time.sleep(0.1)
+    eventually(condition, server.log, timeout_s=30, poll_s=0.1)
 
 
 def check_full_disk(server, before, may_fit=0):
@@ -97,11 +96,11 @@ def leader_of(server):
 
 def write_soon(server, *statements):
     """Once the nodes have made room, or noticed that there is some."""
-    deadline = time.monotonic() + 30
-    while (response := server.write(*statements)).status_code != 200:
-        assert_problem(response, 507, "disk_full")
-        assert time.monotonic() < deadline, server.log()
-        time.sleep(0.1)
+    def is_taken():
+        if (response := server.write(*statements)).status_code != 200:
+            assert_problem(response, 507, "disk_full")
+        return response.status_code == 200
+    wait_for(is_taken, server)
 
 
 def test_when_rows_have_filled_the_disk_they_can_be_deleted(own):
@@ -125,10 +124,8 @@ def test_before_the_disk_is_full_all_nodes_on_it_stop_using_space_for_speed(own,
     while not is_low(11):
         own.must_write("INSERT INTO t (v) VALUES (randomblob(100000))")
     logs = [own.database(node).with_name("data.db-wal") for node in ("n1", "n2", "n3")]
-    deadline = time.monotonic() + 30
-    while is_low(12) and max(log.stat().st_size for log in logs) > 200_000:
-        assert time.monotonic() < deadline, [log.stat().st_size for log in logs]
-        time.sleep(0.05)
+    eventually(lambda: not is_low(12) or max(log.stat().st_size for log in logs) <= 200_000,
+               lambda: [log.stat().st_size for log in logs], timeout_s=30)
 
 
 def test_when_somebody_else_has_filled_the_disk_rows_can_be_deleted_and_all_is_well_afterwards(own, small_disk):

@@ -1,12 +1,13 @@
 """The settings of the history, its timeline, and the past of rows."""
 
 import datetime
-import time
 
 import pytest
 import requests
 
 from conftest import assert_problem
+
+from tests.harness.waiting import eventually
 
 PASSWORD = "correct horse battery staple"
 NUMBERS = "WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT {}) "
@@ -60,10 +61,7 @@ def test_history_expires_on_a_server_that_nobody_writes_to(make_server):
     server.must_write("CREATE TABLE t (a)")
     ok(server.put("/v1/history", {"all_tables": True, "keep_seconds": 1}))
     index = server.must_write("INSERT INTO t VALUES (1)")["index"]
-    deadline = time.monotonic() + 60
-    while ok(server.get("/v1/history"))["stored_bytes"] != 0:
-        assert time.monotonic() < deadline
-        time.sleep(0.2)
+    eventually(lambda: ok(server.get("/v1/history"))["stored_bytes"] == 0, timeout_s=60)
     assert_problem(server.get(f"/v1/changes?after={index - 1}"), 410, "history_gone", oldest_index=index)
 
 

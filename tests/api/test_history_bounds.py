@@ -7,8 +7,10 @@ from typing import Any
 
 import pytest
 from conftest import Server
-from feeds import eventually, insert_many, keep_history
+from feeds import insert_many, keep_history
 from read_cost import read_cost
+
+from tests.harness.waiting import eventually
 
 MIB = 1024 * 1024
 # As an earlier release leaves the state: without the derived tables, and with pages that have no checksums.

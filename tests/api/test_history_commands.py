@@ -10,9 +10,11 @@ from typing import Any
 
 import pytest
 
-from backups import PATIENCE_S, run
+from backups import run
 from conftest import BINARY, Server
 from undoing import drop_all, record_all, write
+
+from tests.harness.waiting import PATIENCE_S
 
 
 @pytest.fixture

@@ -3,9 +3,11 @@
 import os
 
 from conftest import Server
-from feeds import PASSWORD, eventually, insert_many, keep_history, metric, require_logins, set_user
+from feeds import PASSWORD, insert_many, keep_history, metric, require_logins, set_user
 from shape_client import Shape
 from webhook_receiver import Receiver
+
+from tests.harness.waiting import eventually
 
 TABLE = "CREATE TABLE item (id INTEGER PRIMARY KEY, body TEXT)"
 WEBHOOKS = ("--webhook-hosts", "127.0.0.1", "--webhook-max-pause-ms", 50, "--webhook-timeout-ms", 600_000)

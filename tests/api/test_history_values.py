@@ -7,7 +7,9 @@ from typing import Any
 import pytest
 from backups import EVERY, run, wait_for_backup
 from conftest import Server
-from feeds import changes_of, eventually, insert_many, keep_history, page
+from feeds import changes_of, insert_many, keep_history, page
+
+from tests.harness.waiting import eventually
 
 Json = dict[str, Any]
 ADDED = ("TEXT DEFAULT 'EUR'", "DEFAULT EUR", 'DEFAULT "E UR"', "TEXT DEFAULT 5", "TEXT DEFAULT 1.50",

@@ -14,6 +14,8 @@ import pytest
 from conftest import Server
 from identity_provider import AUDIENCE, ISSUER, encode
 
+from tests.harness.waiting import eventually
+
 PASSWORD = "correct horse battery staple"
 
 
@@ -86,6 +88,10 @@ def test_a_key_for_something_else_signs_nothing(tmp_path, provider, change):
     assert server.stop() == 0
 
 
+def wait_status(server, signer, wanted, timeout_s):
+    eventually(lambda: status(server, signer.token()) == wanted, server.log, timeout_s, poll_s=0.5)
+
+
 def test_keys_that_are_taken_out_of_the_file_are_void(tmp_path, provider):
     file = tmp_path / "keys.json"
     file.write_text(json.dumps({"keys": [provider.public]}))
@@ -94,10 +100,7 @@ def test_keys_that_are_taken_out_of_the_file_are_void(tmp_path, provider):
     for keys, wanted in (([others.public], 401), ([provider.public], 200), ([], 401)):
         (tmp_path / "new.json").write_text(json.dumps({"keys": keys}))
         (tmp_path / "new.json").replace(file)
-        deadline = time.monotonic() + 20
-        while status(server, provider.token()) != wanted:
-            assert time.monotonic() < deadline, (keys, server.log())
-            time.sleep(0.5)
+        wait_status(server, provider, wanted, 20)
     server.restart()  # with a file that has no keys
     assert status(server, provider.token()) == 401
     assert server.stop() == 0
@@ -114,10 +117,7 @@ def test_keys_are_fetched_and_renewed(tmp_path, provider):
         renewed = Provider(tmp_path, "second")
         for signer in (provider, renewed):
             (folder / "keys.json").write_text(json.dumps({"keys": [signer.public]}))
-            deadline = time.monotonic() + 60
-            while status(server, signer.token()) != 200:
-                assert time.monotonic() < deadline, server.log()
-                time.sleep(0.5)
+            wait_status(server, signer, 200, 60)
         assert server.stop() == 0
         web.shutdown()
 
@@ -144,10 +144,7 @@ def test_a_provider_may_be_careless(tmp_path, provider):
         web.daemon_threads = True
         threading.Thread(target=web.serve_forever, daemon=True).start()
         server = start(tmp_path, f"http://127.0.0.1:{web.server_port}/keys?code=hidden")
-        deadline = time.monotonic() + 30
-        while status(server, provider.token()) != 200:
-            assert time.monotonic() < deadline, server.log()
-            time.sleep(0.5)
+        wait_status(server, provider, 200, 30)
         hangs.set()
         assert status(server, provider.token({"kid": "unknown"})) == 401  # makes it ask again
         assert status(server, provider.token()) == 200

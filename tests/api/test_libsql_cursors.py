@@ -1,10 +1,11 @@
 """Results that are too long for one response of libSQL's protocol: cursors, and `want_rows: false`."""
 
 import json
-import time
 
 import pytest
 from hrana import connect, counting, execute, integer, stmt
+
+from tests.harness.waiting import eventually
 
 LONG = 100_001
 # Fails at its last row, after more than one response could hold.
@@ -42,13 +43,10 @@ def cursor(server, *steps, baton=None):
 
 
 def wait_for_streams(server, count):
-    deadline = time.monotonic() + 20
-    while True:
+    def streams():
         lines = server.get("/metrics").text.splitlines()
-        if sum(int(line.split()[1]) for line in lines if line.startswith("quorate_node_streams")) == count:
-            return
-        assert time.monotonic() < deadline
-        time.sleep(0.05)
+        return sum(int(line.split()[1]) for line in lines if line.startswith("quorate_node_streams"))
+    eventually(lambda: streams() == count, streams, timeout_s=20)
 
 
 @pytest.fixture

@@ -4,12 +4,13 @@ import contextlib
 import json
 import ssl
 import subprocess
-import time
 
 import pytest
 from conftest import BINARY, assert_problem
 from hrana import BINARY as BINARY_FRAME
 from hrana import Closed, WebSocket, connect, counting, execute, integer, stmt, values
+
+from tests.harness.waiting import eventually
 
 ADMIN = "an-admin-token-that-tests-use"
 SLOW = f"SELECT count(*) FROM ({counting(3_000_000)})"
@@ -209,10 +210,7 @@ def test_a_client_that_does_not_read_is_dropped(make_server):
     with connect(server) as ws:
         for _ in range(20):
             ws.begin(execute("SELECT zeroblob(4000000)"), stream_id=1)
-        deadline = time.monotonic() + 20
-        while "quorate_http_connections 1\n" not in server.get("/metrics").text:
-            assert time.monotonic() < deadline
-            time.sleep(0.1)
+        eventually(lambda: "quorate_http_connections 1\n" in server.get("/metrics").text, timeout_s=20)
         with pytest.raises(Closed):
             ws.response(ws.last_id)
 

@@ -5,7 +5,9 @@ import contextlib
 import pytest
 from conftest import assert_problem
 from event_stream import EventStream
-from feeds import eventually, insert_many, live, metric
+from feeds import insert_many, live, metric
+
+from tests.harness.waiting import eventually
 
 RUNS = "quorate_live_query_runs_total"
 

@@ -11,7 +11,7 @@ import time
 
 import manual
 import pytest
-from backups import EVERY, wait_for_backup, wait_until
+from backups import EVERY, wait_for_backup
 from conftest import BINARY, ROOT
 
 BACKUPS = "docs/operating/backups.md"
@@ -164,8 +164,8 @@ def test_one_node_is_restored_and_grows(make_server, tmp_path):
     Reader(server, tmp_path).follow(ONE_NODE, "What one node survives")
     assert serve(start).stop() == 0
     server = serve(scripts(ONE_NODE, "Adding nodes later")[0])
-    wait_until(server, lambda: nodes(server) == ["n1", "n2", "n3"])
-    wait_until(server, lambda: server.query("SELECT x FROM t", consistency="local", node="n3").ok)
+    server.wait_for(lambda: nodes(server) == ["n1", "n2", "n3"])
+    server.wait_for(lambda: server.query("SELECT x FROM t", consistency="local", node="n3").ok)
     assert server.rows("SELECT x FROM t", consistency="local", node="n3") == [[1], [2]]
 
 

@@ -1,9 +1,9 @@
 """GET /metrics: well-formed by Prometheus's own parser, and true."""
 
-import time
-
 import requests
 from prometheus_client.parser import text_string_to_metric_families
+
+from tests.harness.waiting import eventually
 
 
 def families(server):
@@ -113,7 +113,4 @@ def test_connections_and_streams_that_are_open(make_server):
                              timeout=60)
     assert open_now() == (1, connections + 1)
     response.close()
-    deadline = time.monotonic() + 20
-    while open_now() != (0, connections):
-        assert time.monotonic() < deadline
-        time.sleep(0.05)
+    eventually(lambda: open_now() == (0, connections), open_now, timeout_s=20)

@@ -1,10 +1,8 @@
 """`quorate migrate` never runs a way down. tests/unit/clients/migrations has the spellings of markers."""
 
-import subprocess
-
 import pytest
 
-from conftest import BINARY
+from tests.harness.commands import quorate
 
 GOOSE = """-- +goose Up
 CREATE TABLE goose (a);
@@ -34,9 +32,7 @@ def migrate(node, tmp_path):
     def run(files, *flags, status=0):
         for name, text in files.items():
             (directory / name).write_bytes(text.encode())
-        done = subprocess.run([BINARY, "migrate", directory, "--url", node.url, *flags], capture_output=True, text=True,
-                              timeout=60)
-        assert done.returncode == status, done
+        done = quorate("migrate", directory, "--url", node.url, *flags, status=status)
         return done.stdout + done.stderr
 
     return run

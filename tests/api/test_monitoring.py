@@ -4,7 +4,6 @@ import json
 import re
 import subprocess
 import sys
-import time
 
 import pytest
 import requests
@@ -14,6 +13,10 @@ from conftest import BINARY, ROOT
 
 sys.path.append(str(ROOT / "tests/cluster"))
 from processes import Cluster  # noqa: E402  (found only now)
+
+from tests.harness.commands import LEASH, run  # noqa: E402
+from tests.harness.process import Process  # noqa: E402
+from tests.harness.waiting import eventually  # noqa: E402
 
 TOOLS = ROOT / "build/tools/prometheus/usr/bin"
 RULES = ROOT / "docs/operating/monitoring/alerts.yml"
@@ -28,8 +31,7 @@ needs_prometheus = pytest.mark.skipif(not (TOOLS / "prometheus").exists(),
 
 
 def promtool(*arguments):
-    done = subprocess.run([TOOLS / "promtool", *arguments], capture_output=True, text=True, timeout=TIMEOUT_S, check=False)
-    assert done.returncode == 0, done.stdout + done.stderr
+    run(TOOLS / "promtool", *arguments)
 
 
 def rules():
@@ -41,16 +43,7 @@ def example(language):
     return re.search(rf"^```{language}\n(.*?)^```\n", text, re.DOTALL | re.MULTILINE)[1]
 
 
-def wait_for(attempt):
-    """Until attempt() returns something; returns that."""
-    deadline = time.monotonic() + TIMEOUT_S
-    while not (found := attempt()):
-        assert time.monotonic() < deadline, "not in time"
-        time.sleep(0.1)
-    return found
-
-
-class Prometheus:
+class Prometheus(Process):
     """Scrapes the cluster as docs/operating/monitoring.md says, but more often."""
 
     def __init__(self, folder, cluster):
@@ -63,12 +56,10 @@ class Prometheus:
         job["static_configs"] = [{"targets": [f"{node.address}:{node.http_port}" for node in cluster]}]
         config["global"] = {"scrape_interval": "250ms", "scrape_timeout": "250ms", "evaluation_interval": "250ms"}
         (folder / "prometheus.yml").write_text(yaml.safe_dump(config))
-        self.log_path = folder / "prometheus.log"
-        with self.log_path.open("w") as log:
-            self.process = subprocess.Popen(
-                [*cluster.network.command_prefix(None), TOOLS / "prometheus", "--config.file=prometheus.yml",
-                 "--web.listen-address=127.0.0.1:0", "--storage.tsdb.path=data"], cwd=folder, stderr=log)
-        self.address = wait_for(lambda: re.search(r'"Listening on" address=(\S+)', self.log_path.read_text()))[1]
+        super().__init__(folder / "prometheus.log", folder)
+        self.launch([*LEASH, TOOLS / "prometheus", "--config.file=prometheus.yml", "--web.listen-address=127.0.0.1:0",
+                     "--storage.tsdb.path=data"])
+        self.address = re.search(r"address=(\S+)", self.wait_log('"Listening on" address='))[1]
 
     def get(self, path, **parameters):
         response = requests.get(f"http://{self.address}/api/v1/{path}", params=parameters, timeout=TIMEOUT_S)
@@ -81,8 +72,7 @@ class Prometheus:
         return self.get("query", query=expression)["result"]
 
     def close(self):
-        self.process.terminate()
-        self.process.wait(timeout=TIMEOUT_S)
+        self.stop()
 
 
 @pytest.fixture(scope="module")
@@ -177,7 +167,7 @@ def test_every_query_of_the_dashboard_finds_something(cluster, prometheus):
         queries.difference_update([query for query in queries if prometheus.query(query)])
         return not queries
     try:
-        wait_for(all_answered)
+        eventually(all_answered, poll_s=0.1)
     except AssertionError:
         raise AssertionError("nothing found by:\n" + "\n".join(queries)) from None
     # These find something only now and then.
@@ -208,7 +198,7 @@ def test_all_metrics_exist(cluster, prometheus):
         known = set(prometheus.get("label/__name__/values")) | {"ALERTS", "quorate_certificate_expiry_timestamp_seconds"}
         return {name for name in named if name not in known and name + "_bucket" not in known}
     late = {"quorate_statement_runs_total", "quorate_mount_write_locks"}
-    wait_for(lambda: make_traffic(cluster) or late <= set(prometheus.get("label/__name__/values")))
+    eventually(lambda: make_traffic(cluster) or late <= set(prometheus.get("label/__name__/values")), poll_s=0.1)
     assert len(named) > 20 and not missing()
 
 
@@ -219,10 +209,10 @@ def test_a_node_that_is_killed_raises_an_alert(cluster, prometheus):
     def alerts():
         return {(alert["labels"]["alertname"], alert["labels"].get("node"), alert["state"])
                 for alert in prometheus.get("alerts")["alerts"]}
-    wait_for(lambda: len(prometheus.query("quorate_cluster_node_up == 1")) == 3)
+    eventually(lambda: len(prometheus.query("quorate_cluster_node_up == 1")) == 3, poll_s=0.1)
     assert not any(name == "QuorateNodeDown" for name, _, _ in alerts())
     victim = cluster.others(cluster.leader())[0]
     victim.kill()
-    wait_for(lambda: ("QuorateNodeDown", victim.id, "pending") in alerts())
+    eventually(lambda: ("QuorateNodeDown", victim.id, "pending") in alerts(), poll_s=0.1)
     cluster.start_node(victim)
-    wait_for(lambda: not any(name == "QuorateNodeDown" for name, _, _ in alerts()))
+    eventually(lambda: not any(name == "QuorateNodeDown" for name, _, _ in alerts()), poll_s=0.1)

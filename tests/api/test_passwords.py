@@ -1,10 +1,11 @@
 """Changing one thing about a user leaves the rest, and users can change their own passwords."""
 
 import json
-import subprocess
 
 import pytest
-from conftest import BINARY, Server, assert_problem
+from conftest import Server, assert_problem
+
+from tests.harness.commands import quorate
 
 ADMIN = "an-admin-token-that-tests-use"
 OLD, NEW = "the old password", "the new password"
@@ -31,10 +32,7 @@ def bob(guarded):
 
 def user_set(server, *arguments, pipe="", status=0):
     environment = {"QUORATE_URL": server.url, "QUORATE_TOKEN": ADMIN}
-    done = subprocess.run([BINARY, "user", "set", *arguments], env=environment, input=pipe, text=True,
-                          capture_output=True, timeout=60, check=False)
-    assert done.returncode == status, done
-    return done.stderr
+    return quorate("user", "set", *arguments, env=environment, input=pipe, status=status).stderr
 
 
 def logs_in(server, name, password):

@@ -12,6 +12,9 @@ import pytest
 from conftest import POSTGRES, PostgresServer, assert_problem
 from row_client import Rows
 
+from tests.harness.commands import run
+from tests.harness.waiting import eventually
+
 pytestmark = pytest.mark.skipif(POSTGRES is None, reason="QUORATE_TEST_POSTGRES names no server")
 TABLE = "CREATE TABLE account (id INTEGER PRIMARY KEY, owner TEXT, balance BIGINT, version INTEGER NOT NULL DEFAULT 1)"
 
@@ -176,11 +179,11 @@ def test_memory_for_a_huge_row_is_given_back(patient):
             return next(int(line.split()[1]) for line in lines if line.startswith("VmRSS")) / 1024
 
     assert_problem(patient.query("SELECT repeat('x', 400000000)", timeout_ms=50_000), 413, "result_too_large")
-    deadline = time.monotonic() + 60
-    while used() > 300 and time.monotonic() < deadline:
-        time.sleep(0.2)
+
+    def is_given_back():
         patient.query("SELECT 1")
-    assert used() <= 300
+        return used() <= 300
+    eventually(is_given_back, used, timeout_s=60, poll_s=0.2)
 
 
 def test_connections_may_end_at_any_time(two):
@@ -259,8 +262,7 @@ def test_waiting_for_locks_stops_nobody(two):
     waiters = [threading.Thread(target=wait, args=(i,)) for i in range(80)]
     for waiter in waiters:
         waiter.start()
-    while int(psql(waiting)) < 20:
-        time.sleep(0.05)
+    eventually(lambda: int(psql(waiting)) >= 20)
     for i in range(50):
         one.must_write(f"INSERT INTO free VALUES ({i})", timeout_ms=20000)
         assert one.rows("SELECT count(*) FROM free", timeout_ms=20000) == [[i + 1]]
@@ -331,9 +333,7 @@ def test_what_postgresql_does_itself(two):
 
 
 def psql(*commands):
-    arguments = [part for command in commands for part in ("-c", command)]
-    return subprocess.run(["psql", "-qAt", POSTGRES, *arguments], check=True, capture_output=True, text=True,
-                          timeout=60).stdout
+    return run("psql", "-qAt", POSTGRES, *(part for command in commands for part in ("-c", command))).stdout
 
 
 def test_a_key_that_is_always_generated_is_not_chosen(two):

@@ -6,8 +6,10 @@ import subprocess
 
 import pytest
 from conftest import BINARY, assert_problem
-from postgres_servers import Pooler, concurrent_start, eventually, failed_start, replicated, uri_of
+from postgres_servers import Pooler, concurrent_start, failed_start, replicated, uri_of
 from test_interactive import send
+
+from tests.harness.waiting import eventually
 
 PATIENT = {"timeout_ms": 50_000}
 numbers = itertools.count(1)

@@ -1,13 +1,14 @@
 """What clients leave in the sessions of PostgreSQL, which serve others afterwards."""
 
 import threading
-import time
 import uuid
 
 import pytest
 
 from conftest import POSTGRES, assert_problem
 from test_postgres import psql, two  # noqa: F401  (a fixture)
+
+from tests.harness.waiting import wait_until
 
 pytestmark = pytest.mark.skipif(POSTGRES is None, reason="QUORATE_TEST_POSTGRES names no server")
 
@@ -87,7 +88,4 @@ def test_locks_end_with_their_request(two):  # noqa: F811
         for _ in range(5):
             response = send(lock)
             assert response.status_code == status, response.text
-        deadline = time.monotonic() + 30
-        while psql(locks) != "0\n":
-            assert time.monotonic() < deadline, f"a session still holds the lock of: {lock}"
-            time.sleep(0.05)
+        assert wait_until(lambda: psql(locks) == "0\n", 30), f"a session still holds the lock of: {lock}"

@@ -2,15 +2,16 @@
 
 import json
 import re
-import signal
 import subprocess
-import time
 
 import pytest
 import requests
 
 import proxies
 from conftest import BINARY, ROOT, Server
+
+from tests.harness.ports import free_port, is_listening
+from tests.harness.process import Process
 
 # Caddy 2.6 sometimes gives up a server that answers at once, and ends the response as if it were whole (docs/operating/proxies.md).
 CUT = "aborting with incomplete response"
@@ -49,23 +50,15 @@ def caddy(folder, upstream, port):
 def test_a_proxy_in_front(tmp_path, proxy):
     subprocess.run([BINARY, "certs", "--out", tmp_path / "certs", "n1"], check=True, capture_output=True)
     server = Server(tmp_path, "--trusted-proxies", "127.0.0.1", "--audit-log", tmp_path / "audit").start()
-    port = proxies.free_port()
-    with (tmp_path / "proxy.log").open("w") as log:
-        process = subprocess.Popen(proxy(tmp_path, f"127.0.0.1:{server.port}", port), stdout=log, stderr=log, cwd=tmp_path,
-                                   env={"HOME": str(tmp_path), "PATH": "/usr/bin:/bin"})
+    port = free_port()
+    front = Process(tmp_path / "proxy.log", tmp_path, {"HOME": str(tmp_path), "PATH": "/usr/bin:/bin"})
+    front.launch(proxy(tmp_path, f"127.0.0.1:{server.port}", port))
     url = f"https://127.0.0.1:{port}"
     session = requests.Session()
     session.trust_env, session.verify = False, str(tmp_path / "certs/ca.crt")
     try:
-        deadline = time.monotonic() + 30
-        while True:
-            try:
-                open_to_all = session.get(url + "/v1/cluster", timeout=10)
-                break
-            except requests.exceptions.ConnectionError:
-                assert time.monotonic() < deadline, (tmp_path / "proxy.log").read_text()
-                time.sleep(0.1)
-        assert open_to_all.status_code == 401
+        front.wait_for(lambda: is_listening(port))
+        assert session.get(url + "/v1/cluster", timeout=10).status_code == 401
         assert server.put("/v1/users/ada", {"role": "admin", "password": PASSWORD}).status_code == 201
         session.auth = ("ada", PASSWORD)
         create = {"statements": [{"sql": "CREATE TABLE t (id INTEGER PRIMARY KEY, text TEXT, version INT)"}]}
@@ -89,7 +82,6 @@ def test_a_proxy_in_front(tmp_path, proxy):
         assert changed.status_code == 200, changed.text
         assert '"address":"127.0.0.1"' in (tmp_path / "audit").read_text()
     finally:
-        process.send_signal(signal.SIGTERM)
-        process.wait(timeout=30)
+        front.stop()
     server.session.auth = ("ada", PASSWORD)
     assert server.stop() == 0

@@ -5,11 +5,12 @@ import shutil
 import signal
 import sqlite3
 import subprocess
-import time
 
 import pytest
 
 from conftest import BINARY
+
+from tests.harness.commands import quorate
 
 WAIT_S = 60
 NODES = ("n1", "n2", "n3")
@@ -34,18 +35,9 @@ def stop_with_three_contents(server):
     return server
 
 
-def wait_for(found):
-    deadline = time.monotonic() + WAIT_S
-    while time.monotonic() < deadline:
-        if value := found():
-            return value
-        time.sleep(0.05)
-    raise AssertionError("it did not come in time")
-
-
 def test_nodes_whose_copies_were_all_changed_leave_the_choice_to_the_operator(make_server):
     server = stop_with_three_contents(make_server()).start()
-    wait_for(lambda: "run `quorate recover` to choose a copy" in server.log())
+    server.wait_log("run `quorate recover` to choose a copy")
     assert server.stop() == 0
     assert [value_in(server.database(node)) for node in NODES] == [1, 2, 3]
     must_recover(server.folder, "--keep", "n3", "--yes")
@@ -55,8 +47,7 @@ def test_nodes_whose_copies_were_all_changed_leave_the_choice_to_the_operator(ma
 
 
 def recover(folder, *arguments, environment=None):
-    return subprocess.run([str(BINARY), "recover", "--data-dir", str(folder), *arguments], text=True, capture_output=True,
-                          timeout=WAIT_S, stdin=subprocess.DEVNULL, env=environment)
+    return quorate("recover", "--data-dir", folder, *arguments, status=None, env=environment)
 
 
 def must_recover(folder, *arguments):

@@ -8,6 +8,8 @@ import sys
 import pytest
 from conftest import BINARY, ROOT
 
+from tests.harness import commands
+
 PAGES = ROOT / "docs/reference"
 NAMES = ["commands.md", "configuration.md", "errors.md", "metrics.md"]
 TIMEOUT_S = 300
@@ -19,9 +21,7 @@ def generate(*arguments, **variables):
 
 
 def quorate(*arguments, **variables):
-    environment = {name: value for name, value in os.environ.items() if not name.startswith("QUORATE_")}
-    return subprocess.run([BINARY, *arguments], text=True, capture_output=True, env={**environment, **variables},
-                          timeout=TIMEOUT_S)
+    return commands.quorate(*arguments, status=None, env=commands.environment(**variables))
 
 
 def on_page(name, pattern):

@@ -8,13 +8,14 @@ import pytest
 
 from conftest import BINARY
 
+from tests.harness import commands
+
 # Permissions do not hold for root, unless it gives up these capabilities.
 UNPRIVILEGED = ["setpriv", "--bounding-set", "-dac_override,-dac_read_search"] if os.geteuid() == 0 else []
 
 
 def run(*arguments, wrapper=UNPRIVILEGED, stdout=subprocess.PIPE):
-    return subprocess.run([*wrapper, BINARY, *arguments], stdout=stdout, stderr=subprocess.PIPE, text=True, timeout=60,
-                          check=False, env={"PATH": os.environ["PATH"]})
+    return commands.run(*wrapper, BINARY, *arguments, status=None, stdout=stdout, env={"PATH": os.environ["PATH"]})
 
 
 @pytest.mark.parametrize("name, mode", [(".", 0), (".", 0o500), ("a.db", 0o400), ("a.db-log", 0), ("a.db-log/lock", 0)])

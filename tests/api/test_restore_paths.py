@@ -5,7 +5,7 @@ import sqlite3
 
 import pytest
 
-from backups import EVERY, restored_rows, run, wait_for_backup, wait_until
+from backups import EVERY, restored_rows, run, wait_for_backup
 
 ROWS = "SELECT a FROM t"
 
@@ -63,7 +63,7 @@ def test_a_repair_follows_a_link(linked, tmp_path):
     assert linked.stop() == 0
     (tmp_path / "disk/c.sqlite").write_bytes(b"no database" * 1000)
     linked.start()
-    wait_until(linked, (tmp_path / "disk/c.sqlite.damaged").exists)
+    linked.wait_for((tmp_path / "disk/c.sqlite.damaged").exists)
     check_targets(linked, tmp_path, [("former",)])
 
 
@@ -73,5 +73,5 @@ def test_a_recovery_follows_a_link(linked, tmp_path):
     recovered = run("recover", *linked.flags, "--keep", "n1", "--yes")
     assert recovered.returncode == 0, recovered.stderr
     assert len(list(tmp_path.glob("disk/*.before-*/*.sqlite"))) == 2
-    wait_until(linked.start(), lambda: len(linked.get("/v1/cluster").json()["nodes"]) == 3)
+    linked.start().wait_for(lambda: len(linked.get("/v1/cluster").json()["nodes"]) == 3)
     check_targets(linked, tmp_path, [("former",)])

@@ -2,11 +2,12 @@
 
 import concurrent.futures
 import sqlite3
-import subprocess
 
 import pytest
 
-from conftest import BINARY, POSTGRES, PostgresServer, assert_problem
+from conftest import POSTGRES, PostgresServer, assert_problem
+
+from tests.harness.commands import quorate
 
 TABLES = """-- books; and their pages
 CREATE TABLE book (id INTEGER PRIMARY KEY, title TEXT);
@@ -106,8 +107,7 @@ def migrate(clean, tmp_path):
     (folder / "002_rebuild.sql").write_text(REBUILD)
 
     def run(*flags, status=0):
-        done = subprocess.run([BINARY, "migrate", folder, "--url", clean.url, *flags], capture_output=True, text=True, timeout=60)
-        assert done.returncode == status, done
+        done = quorate("migrate", folder, "--url", clean.url, *flags, status=status)
         return done.stdout + done.stderr
 
     run.folder = folder

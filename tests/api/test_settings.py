@@ -8,7 +8,9 @@ from typing import Any
 
 import pytest
 import requests
-from conftest import BINARY, Server, assert_problem
+from conftest import Server, assert_problem
+
+from tests.harness.commands import quorate
 
 ENDLESS = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n"
 
@@ -22,8 +24,7 @@ def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
 
 
 def run(server: Server, *arguments: str) -> subprocess.CompletedProcess[str]:
-    return subprocess.run([BINARY, *arguments], env={"QUORATE_URL": server.url}, cwd=server.folder,
-                          capture_output=True, text=True, timeout=90, check=False)
+    return quorate(*arguments, status=None, env={"QUORATE_URL": server.url}, cwd=server.folder)
 
 
 def change(server: Server, name: str, value: str | None) -> None:

@@ -13,6 +13,8 @@ import pytest
 from conftest import BINARY
 from terminal import Terminal
 
+from tests.harness.commands import quorate
+
 ENDLESS = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n) SELECT count(*) FROM n;"
 
 
@@ -26,8 +28,7 @@ def sql(server, make_table):
     make_table("CREATE TABLE {} (id INTEGER PRIMARY KEY, name TEXT, photo BLOB)", "person")
 
     def run(*arguments, script=None):
-        return subprocess.run([BINARY, "sql", "--url", server.url, *arguments], input=script, capture_output=True, text=True,
-                              timeout=60)
+        return quorate("sql", "--url", server.url, *arguments, input=script, status=None)
 
     return run
 

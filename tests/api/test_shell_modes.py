@@ -8,14 +8,15 @@ import subprocess
 import pytest
 from conftest import BINARY
 
+from tests.harness.commands import quorate
+
 ROWS = """(1, 'Zoë, "x"', 1.5), (22, NULL, -3), (333, 'it''s', NULL), (4, '', 0)"""
 TABLE = "CREATE TABLE shown (id, name, amount)"
 QUERY = "SELECT * FROM shown;\n"
 
 
 def run(server, *arguments, **options):
-    command = [BINARY, "sql", "--url", server.url, *arguments]
-    return subprocess.run(command, capture_output=True, text=True, timeout=60, check=False, **options)
+    return quorate("sql", "--url", server.url, *arguments, status=None, **options)
 
 
 def output(server, script, **options):

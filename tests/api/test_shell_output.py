@@ -15,12 +15,13 @@ import pytest
 from conftest import BINARY
 from terminal import Terminal
 
+from tests.harness.commands import quorate
+
 NUMBERS = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < {}) SELECT {} FROM n;"
 
 
 def run(server, *arguments, **options):
-    command = [BINARY, "sql", "--url", server.url, *arguments]
-    done = subprocess.run(command, capture_output=True, timeout=60, check=False, **options)
+    done = quorate("sql", "--url", server.url, *arguments, status=None, text=False, **options)
     done.stdout, done.stderr = done.stdout.decode(), done.stderr.decode(errors="replace")
     return done
 

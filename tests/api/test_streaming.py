@@ -15,6 +15,8 @@ import requests
 
 from conftest import assert_problem
 
+from tests.harness.waiting import eventually
+
 ALL_ENGINES = True
 
 NDJSON = {"Accept": "application/x-ndjson"}
@@ -286,10 +288,7 @@ def test_one_stream_too_many_is_refused_until_another_ends(make_server):
         assert first.recv(15) and second.recv(15)
         assert_problem(stream(server, "SELECT 1"), 429, "overloaded")
         first.close()
-        deadline = time.monotonic() + 20
-        while stream(server, "SELECT 1").status_code != 200:
-            assert time.monotonic() < deadline
-            time.sleep(0.05)
+        eventually(lambda: stream(server, "SELECT 1").status_code == 200, timeout_s=20)
 
 
 # --- streams that end early ---
@@ -309,10 +308,8 @@ def test_a_client_that_stops_reading_is_cut(make_server):
     server = make_server("--stream-write-timeout-ms", "500", "--max-streams", "1")
     with raw_query(server, numbers(10**9), receive_buffer=16384) as client:
         assert client.recv(15)
-        deadline = time.monotonic() + 20
-        while stream(server, "SELECT 1").status_code != 200:  # the one place for a stream is free again
-            assert time.monotonic() < deadline
-            time.sleep(0.1)
+        # The one place for a stream is free again.
+        eventually(lambda: stream(server, "SELECT 1").status_code == 200, timeout_s=20)
         must_be_cut(read_to_end(client))
 
 

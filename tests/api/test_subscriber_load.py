@@ -20,9 +20,11 @@ from collections.abc import Callable, Iterator
 import requests
 from conftest import Server
 from event_stream import EventStream
-from feeds import caught_up, eventually, keep_history, live, metric, page
+from feeds import caught_up, keep_history, live, metric, page
 from shape_client import Shape
 from webhook_receiver import Receiver
+
+from tests.harness.waiting import eventually
 
 MIB = 1 << 20
 BUDGET = 128 * MIB

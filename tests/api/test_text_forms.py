@@ -1,22 +1,20 @@
 """Tokens, passwords, settings and JSON, as editors and PowerShell save them."""
 
 import json
-import os
-import subprocess
 
 import pytest
 import requests
 
-from conftest import BINARY, assert_problem
+from conftest import assert_problem
+
+from tests.harness import commands
 
 TOKEN = "0123456789abcdef" * 3
 ENCODINGS = ["utf-8-sig", "utf-16", "utf-16-be"]
 
 
 def quorate(*arguments, given=b"", **environment):
-    return subprocess.run(
-        [BINARY, *arguments], input=given, env=os.environ | environment, capture_output=True, timeout=60, check=False
-    )
+    return commands.quorate(*arguments, input=given, env=commands.environment(**environment), status=None, text=False)
 
 
 @pytest.mark.parametrize("encoding", ENCODINGS)

@@ -13,12 +13,15 @@ import requests
 
 from conftest import BINARY, Server
 
+from tests.harness.commands import quorate
+from tests.harness.waiting import eventually
+
 PASSWORD = "correct horse battery staple"
 
 
 def create(folder, node, *users):
     users = [argument for user in users for argument in ("--user", user)]
-    subprocess.run([BINARY, "certs", "--out", folder, node, *users], check=True, capture_output=True)
+    quorate("certs", "--out", folder, node, *users)
     return folder
 
 
@@ -191,10 +194,7 @@ def test_a_renewed_certificate_is_used_at_once(tmp_path, certificates):
         except requests.exceptions.SSLError:
             return False
 
-    deadline = time.monotonic() + 20
-    while not is_renewed():
-        assert time.monotonic() < deadline, server.log()
-        time.sleep(0.2)
+    eventually(is_renewed, server.log, timeout_s=20, poll_s=0.2)
     assert kept.get(server.url + "/healthz", timeout=10).status_code == 200  # on its old connection
     assert server.stop() == 0
 

@@ -1,7 +1,6 @@
 """What failed can be found in the logs, by the ids that its client knows."""
 
 import re
-import time
 
 import pytest
 import requests
@@ -10,14 +9,10 @@ TRACE = "4bf92f3577b34da6a3ce929d0e0e4736"
 PARENT = f"00-{TRACE}-00f067aa0ba902b7-01"
 
 
-def wait_log(server, *parts, timeout_s=10):
-    deadline = time.monotonic() + timeout_s
-    while time.monotonic() < deadline:
-        lines = [line for line in server.log().splitlines() if all(part in line for part in parts)]
-        if lines:
-            return lines
-        time.sleep(0.02)
-    raise AssertionError(f"no line with {parts} in the log:\n{server.log()}")
+def wait_log(server, *parts):
+    """Returns all lines that have these parts."""
+    server.wait_log(*parts)
+    return [line for line in server.log().splitlines() if all(part in line for part in parts)]
 
 
 @pytest.fixture(scope="module")

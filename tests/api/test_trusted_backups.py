@@ -8,7 +8,7 @@ import time
 
 import pytest
 
-from backups import EVERY, metric, report, restored_rows, run, wait_for_backup, wait_for_failure, wait_until
+from backups import EVERY, metric, report, restored_rows, run, wait_for_backup, wait_for_failure
 
 CHECKS = ("--backup-check-every-ms", 200)
 
@@ -28,8 +28,8 @@ def check_of(server):
 
 
 def wait_for_check(server, state, index=0):
-    return wait_until(server, lambda: (check := check_of(server)).get("state") == state
-                      and check.get("index", 0) >= index and check)
+    return server.wait_for(lambda: (check := check_of(server)).get("state") == state
+                           and check.get("index", 0) >= index and check)
 
 
 def test_an_encrypted_backup_shows_no_data_and_comes_back(make_server, tmp_path, key):
@@ -131,8 +131,8 @@ def test_the_leader_restores_its_backup_and_remembers_when(make_server, tmp_path
     index = server.must_write("CREATE TABLE t (a)")["index"]
     wait_for_check(server, "passed", index)
     assert metric(server, "quorate_backup_check_timestamp_seconds") > 0 == metric(server, "quorate_backup_check_failed")
-    wait_until(server, lambda: (status := run("status", "--url", server.url)).returncode == 0
-               and "Restore check: passed at" in status.stdout)
+    server.wait_for(lambda: (status := run("status", "--url", server.url)).returncode == 0
+                    and "Restore check: passed at" in status.stdout)
     assert server.stop() == 0 and not list(tmp_path.rglob("*.backup-check"))
     assert "restore check passed at" in run("backup", "list", "--from", tmp_path / "backups").stdout
     wait_for_check(make_server(*flags, "--backup-check-every-ms", "off"), "passed", index)
@@ -156,7 +156,7 @@ def test_damage_that_a_check_finds_leads_to_a_new_snapshot(make_server, tmp_path
     server = make_server("--backup-to", tmp_path / "backups", *EVERY, *CHECKS)
     wait_for_backup(server)
     os.truncate(next(tmp_path.rglob("backups/*/part-*")), 100)
-    wait_until(server, lambda: "the restore check failed" in server.log())
+    server.wait_for(lambda: "the restore check failed" in server.log())
     wait_for_check(server, "passed")
     assert len(list(tmp_path.rglob("backups/*/snapshot-*"))) == 2
 

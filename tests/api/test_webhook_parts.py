@@ -11,12 +11,14 @@ from conftest import BINARY, Server, assert_problem
 from test_webhooks import FLAGS, Hooks
 from webhook_receiver import Handler, Message, Receiver
 
+from tests.harness.commands import quorate
+
 
 @pytest.fixture(scope="module")
 def certificates(tmp_path_factory: pytest.TempPathFactory) -> pathlib.Path:
     folder = tmp_path_factory.mktemp("receivers")
     for name in ("ours", "foreign"):
-        subprocess.run([BINARY, "certs", "--out", folder / name, "n1"], check=True, capture_output=True)
+        quorate("certs", "--out", folder / name, "n1")
     return folder
 
 

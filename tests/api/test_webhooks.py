@@ -11,6 +11,8 @@ import pytest
 from conftest import POSTGRES, PostgresServer, Server, assert_problem
 from webhook_receiver import PATIENCE_S, Receiver
 
+from tests.harness.waiting import eventually
+
 HOSTS = "127.0.0.1,*.hooks.localhost"
 FLAGS = ["--webhook-hosts", HOSTS, "--webhook-max-pause-ms", "50", "--webhook-timeout-ms", "600000"]
 SECRET = "whsec_" + base64.b64encode(bytes(range(24))).decode()
@@ -45,11 +47,9 @@ class Hooks:
         return self.server.session.delete(f"{self.server.url}/v1/webhooks/{name}", timeout=60)
 
     def wait(self, name, **members):
-        deadline = time.monotonic() + PATIENCE_S
-        while not members.items() <= (seen := self.server.get(f"/v1/webhooks/{name}").json()).items():
-            assert time.monotonic() < deadline, seen
-            time.sleep(0.01)
-        return seen
+        def state():
+            return self.server.get(f"/v1/webhooks/{name}").json()
+        return eventually(lambda: members.items() <= (seen := state()).items() and seen, state, poll_s=0.01)
 
     def wait_idle(self):
         """Until nothing is written for longer than it takes to save a position."""

@@ -11,7 +11,6 @@ import time
 
 from tests.harness.waiting import wait_until
 
-
 READY_TIMEOUT_S = 90
 MEMBER_TIMEOUT_S = 60
 MAX_CLOCK_JUMP_S = 3 * 86_400

@@ -10,7 +10,6 @@ import urllib.request
 from tests.harness.process import Process
 from tests.harness.waiting import wait_until
 
-
 ASK_TIMEOUT_S = 2
 END_TIMEOUT_S = 10
 LOOPBACK = "127.0.0.1"

@@ -8,9 +8,11 @@ import time
 import requests
 from processes import BINARY, PATIENCE_S, wait_until
 
+from tests.harness.commands import quorate
+
 
 def create(folder, *names):
-    subprocess.run([BINARY, "certs", "--out", folder, *names], check=True, capture_output=True)
+    quorate("certs", "--out", folder, *names)
     return folder
 
 

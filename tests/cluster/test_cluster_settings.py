@@ -7,15 +7,16 @@ from pathlib import Path
 from typing import Any
 
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
-from processes import BINARY, PATIENCE_S, PATIENT, Cluster, Node, wait_until
+from processes import PATIENCE_S, PATIENT, Cluster, Node, wait_until
 from test_jwt_forwarding import ADMIN, KEY, token_of
+
+from tests.harness.commands import quorate
 
 BACKUP_KEY = "5a17" * 16
 
 
 def run(node: Node, *arguments: object) -> subprocess.CompletedProcess[str]:
-    return subprocess.run([BINARY, *map(str, arguments)], env={"QUORATE_URL": node.url, "QUORATE_TOKEN": ADMIN},
-                          capture_output=True, text=True, timeout=PATIENCE_S, check=False)
+    return quorate(*arguments, status=None, env={"QUORATE_URL": node.url, "QUORATE_TOKEN": ADMIN})
 
 
 def configure(node: Node, *arguments: object) -> None:

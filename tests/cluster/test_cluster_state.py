@@ -2,13 +2,14 @@
 
 import concurrent.futures
 import pathlib
-import subprocess
 from typing import Any
 
 import pytest
 import requests
 from processes import BINARY, PATIENCE_S, PATIENT, Node, wait_until
 from tenants import QUICK_STOP, Tenants, attempt, catalog_of, remove_log
+
+from tests.harness.commands import quorate
 
 ROOT = ("root", "a long password")
 SETTING = "/v1/settings/key-retention-ms"
@@ -34,12 +35,6 @@ def busy_ticks(node: Node) -> int:
     return int(pathlib.Path(f"/proc/{node.process.pid}/stat").read_text().split()[13])
 
 
-def run(*arguments: Any) -> None:
-    done = subprocess.run([BINARY, *map(str, arguments)], text=True, capture_output=True, timeout=PATIENCE_S,
-                          stdin=subprocess.DEVNULL, check=False)
-    assert done.returncode == 0, done
-
-
 def test_a_change_neither_waits_for_main_nor_depends_on_it(make_cluster: Any, tmp_path: pathlib.Path) -> None:
     backups = tmp_path / "backups"
     cluster = make_cluster(1, [*PATIENT, *QUICK_STOP, "--statement-time-ms", "600000", "--backup-to", backups,
@@ -62,12 +57,12 @@ def test_a_change_neither_waits_for_main_nor_depends_on_it(make_cluster: Any, tm
             node.kill()
 
     # So `main` has no spare copy of either change, neither here nor in the backup.
-    run("recover", *node.command(*cluster.members_flag())[2:], "--keep", node.id, "--yes", "--only-main")
+    quorate("recover", *node.command(*cluster.members_flag())[2:], "--keep", node.id, "--yes", "--only-main")
     cluster.flags = QUICK_STOP
     check_state(cluster.start()["n1"])
     restored = cluster.add_stranger("restored")
     restored.volume.path.mkdir(exist_ok=True)
-    run("restore", "--from", backups, "--db", restored.database)
+    quorate("restore", "--from", backups, "--db", restored.database)
     restored.start([BINARY, "serve", "--listen", f"{restored.address}:{restored.http_port}", "--db", restored.database])
     restored.session.auth = ROOT
     cluster.wait_ready(restored)
@@ -84,7 +79,7 @@ def test_a_lost_catalog_opens_no_doors_and_is_recovered(make_cluster: Any, datab
     assert wait_until(lambda: "_cluster_accounts" in node.request("POST", "/v1/cluster/verify", {}).text, PATIENCE_S)
     cluster.stop()
     # The new log cannot take the place of the catalog.
-    run(*recover)
+    quorate(*recover)
     catalog_of(node).unlink()
     cluster.start_node(node)
     node.wait_unready("catalog")
@@ -93,5 +88,5 @@ def test_a_lost_catalog_opens_no_doors_and_is_recovered(make_cluster: Any, datab
     cluster.stop()
 
     remove_log(node)
-    run(*recover, "--only-main")
+    quorate(*recover, "--only-main")
     check_state(cluster.start()["n1"])

@@ -4,16 +4,16 @@ import contextlib
 import random
 import shutil
 import sqlite3
-import subprocess
 
 from chaos.power_cut import PowerSupply, compile_library
-from processes import BINARY, PATIENCE_S
+from processes import BINARY
 from tenants import QUICK_STOP, Tenants, catalog_of, directory_of, remove_log
+
+from tests.harness.commands import quorate
 
 
 def run(*arguments):
-    return subprocess.run([BINARY, "recover", *map(str, arguments)], text=True, capture_output=True, timeout=PATIENCE_S,
-                          stdin=subprocess.DEVNULL, check=False)
+    return quorate("recover", *arguments, status=None)
 
 
 def keep(cluster, node, *arguments):

@@ -9,13 +9,14 @@ import pytest
 
 from processes import BINARY, PATIENCE_S, PATIENT, ROOT, wait_until
 
+from tests.harness.commands import quorate
+
 FILL = ("WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 2500) "
         "INSERT INTO item SELECT randomblob(2000) FROM n")
 
 
 def status(node, *flags):
-    done = subprocess.run([BINARY, "status", "--url", node.url, *flags], capture_output=True, text=True,
-                          timeout=2 * PATIENCE_S)
+    done = quorate("status", "--url", node.url, *flags, status=None, timeout_s=2 * PATIENCE_S)
     print(done.stdout, done.stderr)
     return done
 

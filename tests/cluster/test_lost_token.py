@@ -4,19 +4,17 @@ import contextlib
 import os
 import pathlib
 import re
-import subprocess
 
-from processes import BINARY, PATIENCE_S, ROOT, LeashedNetwork
+from processes import BINARY, ROOT, LeashedNetwork
 
 from chaos.machines import Site  # isort: skip  (processes makes it importable)
+
+from tests.harness.commands import run
 
 
 def follow(script: str, directory: pathlib.Path) -> str:
     environment = {"PATH": f"{BINARY.parent}:{os.environ['PATH']}"}
-    result = subprocess.run(["bash", "-ec", script], cwd=directory, env=environment,
-                            capture_output=True, text=True, timeout=PATIENCE_S, check=False)
-    assert result.returncode == 0, result.stderr
-    return result.stdout.strip()
+    return run("bash", "-ec", script, cwd=directory, env=environment).stdout.strip()
 
 
 def test_an_admin_with_a_shell_on_a_node_gets_a_new_token(tmp_path: pathlib.Path) -> None:

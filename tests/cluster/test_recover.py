@@ -1,8 +1,6 @@
 """After losing a majority: one node goes on with its copy, as `quorate recover` lets an operator decide."""
 
-import subprocess
-
-from processes import PATIENCE_S
+from tests.harness.commands import run
 
 TABLE = "CREATE TABLE item (id INTEGER PRIMARY KEY, name TEXT)"
 ROW = "INSERT INTO item (name) VALUES ('{}')"
@@ -10,8 +8,7 @@ ROW = "INSERT INTO item (name) VALUES ('{}')"
 
 def recover(cluster, node, *arguments):
     binary, _serve, *options = map(str, node.command(*cluster.members_flag()))
-    return subprocess.run([binary, "recover", *options, *arguments], text=True, capture_output=True, timeout=PATIENCE_S,
-                          stdin=subprocess.DEVNULL)
+    return run(binary, "recover", *options, *arguments, status=None)
 
 
 def test_the_survivor_of_a_lost_majority_goes_on(make_cluster):

@@ -11,6 +11,8 @@ import pytest
 from load import Load
 from processes import BINARY, PATIENCE_S, PATIENT, wait_until
 
+from tests.harness.commands import quorate
+
 FILL = ("CREATE TABLE item (id INTEGER PRIMARY KEY, body BLOB)",
         "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 500) "
         "INSERT INTO item SELECT i, randomblob(1000) FROM n")
@@ -31,9 +33,7 @@ def upgrade(cluster, node):
     assert node.terminate() == 0, node.log_tail()
     node.binary = BINARY
     cluster.start_node(node)
-    done = subprocess.run([BINARY, "status", "--url", node.url, "--wait", str(int(PATIENCE_S))], capture_output=True,
-                          text=True)
-    assert done.returncode == 0, done.stdout + done.stderr
+    quorate("status", "--url", node.url, "--wait", int(PATIENCE_S), timeout_s=2 * PATIENCE_S)
 
 
 def wait_backed_up(cluster, index):

@@ -6,8 +6,10 @@ import pytest
 from processes import PATIENCE_S, PATIENT, Node, wait_until
 from tenants import QUICK_STOP, Tenants, attempt, catalog_of, remove_log
 from test_any_database import MakeCluster, spoil_state
-from test_cluster_state import ENDLESS, busy_ticks, change_state, check_state, run
+from test_cluster_state import ENDLESS, busy_ticks, change_state, check_state
 from test_databases_recover import keep
+
+from tests.harness.commands import quorate
 
 
 def stop_with_users(tenants: Tenants) -> Node:
@@ -27,7 +29,7 @@ def test_the_catalog_replaces_lost_users(make_cluster: MakeCluster, recovers: bo
     recover = ["recover", *node.command(*cluster.members_flag())[2:], "--keep", node.id, "--yes"]
     spoil_state(node.database)
     if recovers:
-        run(*recover)
+        quorate(*recover)
     cluster.start()
     cluster.wait_writable(node, "UPDATE item SET number = 7")
     check_state(node)
@@ -37,7 +39,7 @@ def test_the_catalog_replaces_lost_users(make_cluster: MakeCluster, recovers: bo
     # Only the new spare copy is left.
     catalog_of(node).unlink()
     remove_log(node)
-    run(*recover, "--only-main")
+    quorate(*recover, "--only-main")
     cluster.start()
     assert node.rows("SELECT number FROM item") == [[7]]
     assert attempt(node, "POST", "/v1/query", {"sql": "SELECT 1"}).status_code == 401

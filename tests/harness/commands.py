@@ -26,7 +26,7 @@ def run(*command: object, status: int | None = 0, timeout_s: float = PATIENCE_S,
     is captured as text.
     """
     __tracebackhide__ = True
-    words = list(map(str, command))
+    words = [os.fsdecode(word) if isinstance(word, bytes) else str(word) for word in command]
     defaults = {"env": environment(), "stdout": subprocess.PIPE, "stderr": subprocess.PIPE, "text": True}
     if options.get("input") is None:
         defaults["stdin"] = subprocess.DEVNULL

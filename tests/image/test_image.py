@@ -3,7 +3,6 @@
 import json
 import os
 import pathlib
-import subprocess
 import sys
 
 import pytest
@@ -14,6 +13,7 @@ sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[1] / name) for name
 from s3_server import BUCKET, KEY, SECRET, s3_server  # noqa: E402
 from test_recipes import ROOT, follow  # noqa: E402
 
+from tests.harness.commands import run  # noqa: E402
 from tests.harness.ports import free_port  # noqa: E402
 from tests.harness.server import ServerProcess, answers_ready  # noqa: E402
 from tests.harness.waiting import wait_until  # noqa: E402
@@ -25,8 +25,7 @@ PAGE = 1000
 
 
 def buildah(*arguments):
-    return subprocess.run(["buildah", *arguments], capture_output=True, text=True, check=True,
-                          timeout=PATIENCE_S).stdout.strip()
+    return run("buildah", *arguments, timeout_s=PATIENCE_S).stdout.strip()
 
 
 class Container:
@@ -49,10 +48,7 @@ class Container:
         return ["buildah", "run", *variables, f"--volume={self.data}:/data", self.name, "--", *words]
 
     def run(self, *arguments):
-        done = subprocess.run(self.command(*self.settings["Entrypoint"], *arguments), capture_output=True, text=True,
-                              timeout=PATIENCE_S)
-        assert done.returncode == 0, done.stdout + done.stderr
-        return done.stdout
+        return run(*self.command(*self.settings["Entrypoint"], *arguments), timeout_s=PATIENCE_S).stdout
 
     def serve(self, *flags):
         command = self.command(*self.settings["Entrypoint"], *self.settings["Cmd"], *flags)

@@ -1,7 +1,6 @@
 """What programs see that treat a mounted database as a plain file."""
 
 import signal
-import subprocess
 import sys
 import tarfile
 import time
@@ -9,13 +8,15 @@ import time
 import pytest
 from mounts import PATIENCE_S, TESTS, post, quorate, rows, wait_until, write
 
+from tests.harness import commands
+
 ADD_ROWS = ("WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 300) "
             "INSERT INTO t SELECT 1, zeroblob(900) FROM n")
 MANUAL = " ".join((TESTS.parent / "docs/reference/mounts.md").read_text().split())
 
 
 def run(*command):
-    return subprocess.run(command, check=True, stdout=subprocess.PIPE, text=True, timeout=PATIENCE_S).stdout.split()
+    return commands.run(*command).stdout.split()
 
 
 def copy_with_tarfile(file, copy):

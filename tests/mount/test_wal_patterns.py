@@ -8,6 +8,8 @@ import pytest
 from mounts import PATIENCE_S, SqliteError, quorate, rows
 from sqlite_builds import all_builds
 
+from tests.harness.commands import run
+
 ROWS = "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < {}) "
 
 # One thread checkpoints while another one writes.
@@ -79,10 +81,7 @@ def test_a_writer_beside_a_checkpoint_is_no_checkpoint(cluster, name, mount):
 
 
 def python(script, *arguments):
-    done = subprocess.run([sys.executable, "-c", script, *arguments], capture_output=True, text=True,
-                          timeout=PATIENCE_S)
-    assert done.returncode == 0, done.stderr
-    return done.stdout.split()
+    return run(sys.executable, "-c", script, *arguments).stdout.split()
 
 
 def test_the_wal_does_not_restart_during_a_checkpoint(name, mount, connect):

@@ -12,6 +12,8 @@ import processes
 import pytest
 from workers import Failed, Worker
 
+from tests.harness.commands import quorate
+
 IDENTITY = "/v1/cluster/identity"
 OURS = {"cluster_id": "ours", "branch": 0}
 RESULT = {"columns": ["a"], "types": ["integer"], "rows": [[1]], "index": 1, "truncated": False, "name": "shop"}
@@ -73,7 +75,7 @@ def certificates(tmp_path_factory):
     """Those of the trusted CA, and of another."""
     folders = [tmp_path_factory.mktemp("certificates") for _ in range(2)]
     for folder in folders:
-        subprocess.run([processes.BINARY, "certs", "--out", folder, "n1"], check=True, capture_output=True)
+        quorate("certs", "--out", folder, "n1")
     return folders
 
 
@@ -86,8 +88,7 @@ class Commands:
 
     def call(self, call, *given):
         words = ["sql", *given] if call == "query" else ["db", "release", "shop"]
-        done = subprocess.run([processes.BINARY, *words], env=self.variables, capture_output=True, text=True,
-                              timeout=processes.PATIENCE_S, check=False)
+        done = quorate(*words, env=self.variables, status=None)
         if done.returncode != 0:
             raise Failed({"text": done.stderr, "kind": "exit"})
 

@@ -2,10 +2,11 @@
 
 import contextlib
 import json
-import subprocess
 
 import requests
 from volumes import PATIENCE_S, Cluster, Host, Mount, quorate, urls_of, wait_until
+
+from tests.harness.commands import run
 
 
 @contextlib.contextmanager
@@ -44,6 +45,4 @@ class Place:
 
     def sqlite(self, script, check=True):
         """The shell continues after an error."""
-        done = subprocess.run(["sqlite3", self.path], input=script, capture_output=True, text=True, timeout=PATIENCE_S)
-        assert not check or done.returncode == 0, done.stderr
-        return done
+        return run("sqlite3", self.path, input=script, status=0 if check else None)
