@@ -1,10 +1,12 @@
 """A restore over processes: it is everybody's content at one index, whoever dies or is away meanwhile."""
 
 import concurrent.futures
+import itertools
 import threading
-import time
 
 from processes import PATIENCE_S, wait_until
+
+from tests.harness.waiting import eventually
 
 TABLE = "CREATE TABLE item (id INTEGER PRIMARY KEY, body BLOB)"
 ROWS = 3000
@@ -68,20 +70,29 @@ def test_killing_the_leader_in_the_middle_leaves_all_of_it_or_nothing(make_clust
     cluster = make_cluster()
     fill(cluster)
     data = backup(cluster["n1"])
-    cluster["n1"].must_write("DELETE FROM item WHERE id > 10")
-    answers = []
-    for delay_s in (0.02, 0.05, 0.1, 0.2):
-        _, leader = wait_until(cluster.find_leader, PATIENCE_S)
+    before = cluster["n1"].must_write("DELETE FROM item WHERE id > 10")["index"]
+    # A restore takes an entry for each chunk of the file, and one for its end.
+    entries = restore(cluster["n1"], data).json()["index"] - before
+    cluster.wait_writable(cluster["n1"], "DELETE FROM item WHERE id > 10")
+    answers, midway = [], 0
+    for attempt, committed in enumerate(itertools.cycle((1, entries // 2, entries - 1, entries))):
+        if attempt >= 4 and midway:
+            break
+        assert attempt < 20, "the leader was never killed in the middle"
+        before = cluster.wait_settled()["commit_index"]
+        leader = cluster.leader()
         asked = cluster.others(leader)[0]
         request = threading.Thread(target=lambda node=asked: answers.append(restore(node, data)))
         request.start()
-        time.sleep(delay_s)
+        eventually(lambda node=leader, goal=before + committed: node.status()["commit_index"] >= goal, poll_s=0)
         leader.kill()
         request.join(200)
         assert not request.is_alive()
         cluster.start_node(leader)
         cluster.wait_ready()
         found = ids(asked)
+        # Either it was cut short, or a new leader's first entry came before its end.
+        midway += answers[-1].status_code != 200 or answers[-1].json()["index"] > before + entries
         if answers[-1].status_code == 200:
             assert found == [ROWS, ROWS]
         else:
