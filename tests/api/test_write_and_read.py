@@ -1,6 +1,7 @@
 """Happy paths: transactions, queries, values of all types, both ways."""
 
 import base64
+import concurrent.futures
 import math
 import random
 import threading
@@ -8,6 +9,8 @@ import threading
 import pytest
 
 from conftest import assert_problem
+
+from tests.harness.waiting import eventually
 
 ALL_ENGINES = True
 
@@ -176,16 +179,25 @@ def test_several_queries_see_the_same_moment(server, table):
         while not over.is_set():
             server.must_write(f"UPDATE {table} SET version = version + 1")
 
-    writer = threading.Thread(target=write)
-    writer.start()
     query = {"sql": f"SELECT version FROM {table} WHERE id = ?", "params": [1]}
-    try:
-        for _ in range(100):
-            answer = server.post("/v1/queries", {"queries": [query] * 5, "shape": "objects"}).json()
-            assert len(answer["results"]) == 5 and len({str(result["rows"]) for result in answer["results"]}) == 1
-    finally:
-        over.set()
-        writer.join()
+    # It takes long enough for writes to commit meanwhile.
+    slow = {"sql": "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 20000) "
+                   f"SELECT version FROM {table}, (SELECT count(*) FROM n) AS counted"}
+    versions = set()
+
+    def has_seen_many_versions():
+        answer = server.post("/v1/queries", {"queries": [query, slow, query, slow, query], "shape": "objects"}).json()
+        assert len(answer["results"]) == 5 and len({str(result["rows"]) for result in answer["results"]}) == 1
+        versions.add(answer["results"][0]["rows"][0]["version"])
+        return len(versions) == 30 or writer.done()
+
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        writer = pool.submit(write)
+        try:
+            eventually(has_seen_many_versions, lambda: versions, poll_s=0)
+        finally:
+            over.set()
+        writer.result()
     assert_problem(server.post("/v1/query", {"queries": [query, {"sql": "SELECT nothing"}]}), 422, "sql_error", statement=1)
     for body in ({"queries": []}, {"queries": [query], **query}, {"queries": [{}]}, {"queries": [query], "max_rows": 1}):
         assert_problem(server.post("/v1/query", body), 400, "malformed_request")
