@@ -18,7 +18,9 @@ from conftest import BINARY, Server, assert_problem
 from raw_http import Connection, post
 from tenants import create, must, send
 from test_full_disk import fill_up, wait_for
-from test_hostile_clients import ENDLESS, ENDLESS_READ, MIB, status
+from test_hostile_clients import ENDLESS, ENDLESS_READ, MIB
+
+from tests.harness.events import memory_bytes
 
 MakeServer = Callable[..., Server]
 BUSY = int(os.environ.get("QUORATE_TEST_BUSY_DATABASES", "18"))
@@ -137,10 +139,10 @@ def test_a_database_that_exhausts_a_limit_leaves_others_room(make_server: MakeSe
 def test_open_transactions_spill_to_disk(make_server: MakeServer) -> None:
     server = make_server(*ONE_NODE, *SMALL_MEMORY)
     names = create_many(server, 12)
-    before = status(server, "VmRSS")
+    before = memory_bytes(server, "VmRSS")
     opened = run_everywhere(server, names, blobs(300, function="zeroblob"), "/interactive")
     states = {name: must(response)["state"] for name, response in opened.items()}
-    assert status(server, "VmHWM") - before < 64 * MIB
+    assert memory_bytes(server, "VmHWM") - before < 64 * MIB
     must(server.post("/db/d0/v1/transactions/interactive", {"state": states["d0"], "commit": True}))
     assert value(server, "d0", "SELECT count(*) FROM t WHERE v = zeroblob(100000)") == 300
     assert value(server, "d1") == 0
@@ -150,12 +152,12 @@ def test_busy_databases_keep_within_the_memory_budget(make_server: MakeServer) -
     budget = (96 + BUSY) * MIB
     server = make_server(*ONE_NODE, "--max-result-memory-bytes", budget, "--max-result-bytes", "16MiB")
     names = create_many(server, BUSY)
-    before = status(server, "VmRSS")
+    before = memory_bytes(server, "VmRSS")
     for sql in (blobs(1_500, 2_000, "zeroblob"), "UPDATE t SET v = zeroblob(1999)"):
         for response in run_everywhere(server, names, sql).values():
             must(response)
     assert {value(server, name, "SELECT sum(length(v)) FROM t") for name in names} == {1_500 * 1_999}
-    assert status(server, "VmHWM") - before < budget
+    assert memory_bytes(server, "VmHWM") - before < budget
 
 
 @pytest.mark.parametrize("function", ["randomblob", "zeroblob"], ids=["large entries", "small entries"])

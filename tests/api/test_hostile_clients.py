@@ -2,7 +2,6 @@
 
 import concurrent.futures
 import contextlib
-import os
 import resource
 import signal
 import socket
@@ -15,6 +14,9 @@ import requests
 import conftest
 from conftest import assert_problem
 from raw_http import Connection, post
+
+from tests.harness.events import memory_bytes, processor_seconds, wait_working
+from tests.harness.waiting import eventually
 
 MIB = 1024 * 1024
 # What others may wait for in the worst case. Much more than they do, as the machine may be busy; what is tested would keep
@@ -41,7 +43,7 @@ class Others:
     def __enter__(self):
         for thread in self.threads:
             thread.start()
-        time.sleep(0.3)
+        eventually(lambda: len(self.worst) == len(self.threads))
         return self
 
     def __exit__(self, *_):
@@ -83,12 +85,6 @@ class Others:
 
     def check(self):
         assert len(self.worst) == 4 and max(self.worst.values()) < PATIENCE_S, (self.worst, self.refusal)
-
-
-def status(server, name):
-    """A number of /proc/PID/status, in bytes."""
-    with open(f"/proc/{server.process.pid}/status") as lines:
-        return next(int(line.split()[1]) * 1024 for line in lines if line.startswith(name))
 
 
 @pytest.fixture
@@ -172,11 +168,6 @@ def test_transactions_that_do_not_end(start):
     assert server.rows("SELECT count(*) FROM t") == [[1]]
 
 
-def processor_seconds(server):
-    with open(f"/proc/{server.process.pid}/stat") as stat:
-        return sum(map(int, stat.read().rsplit(") ", 1)[1].split()[11:13])) / os.sysconf("SC_CLK_TCK")
-
-
 def test_a_transaction_whose_client_has_left_is_stopped(start):
     """Also if the same SQL was always short, so that the thread that reads the request runs it."""
     server = start("--statement-time-ms", 60_000)
@@ -185,7 +176,7 @@ def test_a_transaction_whose_client_has_left_is_stopped(start):
         assert server.write((sql, [5])).status_code == 200
     with Connection(server) as client:
         client.send(post("/v1/transactions", {"statements": [{"sql": sql, "params": [10**12]}], "timeout_ms": 60_000}))
-        time.sleep(0.5)
+        wait_working(server)
     deadline = time.monotonic() + 30
     before = processor_seconds(server)
     while time.sleep(1) or processor_seconds(server) - before > 0.3:
@@ -265,7 +256,7 @@ def test_a_transaction_ends_when_its_client_has_left(start):
     with Connection(server) as connection:
         body = {"statements": [{"sql": ENDLESS_WRITE}], "timeout_ms": 60_000}
         connection.send(post("/v1/transactions", body))
-        time.sleep(0.3)
+        wait_working(server)
     began = time.monotonic()
     assert server.write("UPDATE t SET v = 'b' WHERE id = 1", timeout_ms=30_000).status_code == 200
     assert time.monotonic() - began < 2 * PATIENCE_S
@@ -288,17 +279,17 @@ def test_a_client_that_only_stops_sending_gets_its_answer(server):
 ], ids=["blobs", "texts", "compiling", "sorting"])
 def test_memory_of_one_statement(start, sql, code):
     server = start("--max-result-memory-bytes", "400MiB")
-    before = status(server, "VmRSS")
+    before = memory_bytes(server, "VmRSS")
     with Others(server) as others:
         for answer in [server.query(sql, consistency="local"), server.write(sql), *send_many(4, lambda: server.query(sql))]:
             assert answer.json()["code"] in (code, "overloaded", "statement_timeout"), answer.text
     others.check()
-    assert status(server, "VmHWM") - before < 600 * MIB
+    assert memory_bytes(server, "VmHWM") - before < 600 * MIB
 
 
 def test_clients_that_do_not_read_their_answers(start):
     server = start("--max-result-memory-bytes", "400MiB")
-    before = status(server, "VmRSS")
+    before = memory_bytes(server, "VmRSS")
     sql = "SELECT hex(zeroblob(15000000))"
     with contextlib.ExitStack() as stack, Others(server) as others:
         for _ in range(30):
@@ -314,7 +305,7 @@ def test_clients_that_do_not_read_their_answers(start):
             time.sleep(int(answer.headers["Retry-After"]))
         assert len(answer.json()["rows"][0][0]) == 30_000_000
     others.check()
-    assert status(server, "VmHWM") - before < 800 * MIB
+    assert memory_bytes(server, "VmHWM") - before < 800 * MIB
 
 
 def test_idle_clients_leave_the_nodes_their_files(make_server, tmp_path, monkeypatch):
@@ -346,7 +337,7 @@ def test_sigterm_ends_statements(start):
                                           "timeout_ms": 100_000}),
                            ("/v1/transactions", {"statements": [{"sql": ENDLESS_WRITE}], "timeout_ms": 100_000})]:
             stack.enter_context(Connection(server)).send(post(path, body))
-        time.sleep(1)
+        wait_working(server, 1)
         began = time.monotonic()
         assert server.stop() == 0
         assert time.monotonic() - began < 15

@@ -1,12 +1,15 @@
 """The protocol itself: framing, pipelining, keep-alive, timeouts, limits, HEAD."""
 
 import json
+import socket
 import time
 
 import pytest
 
 from conftest import assert_problem
 from raw_http import Connection, chunked_post, post
+
+from tests.harness.events import wait_closed, wait_read
 
 QUERY = {"sql": "SELECT 1"}
 GET = b"GET /healthz HTTP/1.1\r\nHost: x\r\n\r\n"
@@ -341,8 +344,9 @@ def test_clients_that_do_not_read(make_server):
     sql = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n LIMIT 30) SELECT hex(zeroblob(500000)) FROM n"
     with Connection(server) as connection:
         connection.send(post("/v1/query", {"sql": sql}))
-        time.sleep(2)
+        assert connection.socket.recv(1, socket.MSG_PEEK)
         assert server.rows("SELECT 1") == [[1]]
+        wait_closed(connection.socket)
         assert connection.is_closed()
         assert len(connection.received) < 30 * 1_000_000
     assert len(server.rows(sql)) == 30
@@ -353,7 +357,7 @@ def test_large_bodies_share_a_limit(make_server):
     half = b"POST /v1/query HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 10000000\r\n\r\n"
     with Connection(server) as first, Connection(server) as second:
         first.send(half + b" " * 9_000_000)
-        time.sleep(0.5)
+        wait_read(first.socket)
         try:
             second.send(half + b" " * 9_000_000)
         except (BrokenPipeError, ConnectionResetError):

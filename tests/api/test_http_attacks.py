@@ -11,18 +11,14 @@ import pytest
 
 from raw_http import Connection, chunked_post, post
 
+from tests.harness.events import memory_bytes
+
 GET = b"GET /healthz HTTP/1.1\r\nHost: x\r\n\r\n"
 HIDDEN = b"GET /healthz HTTP/1.1\r\nHost: x\r\nX-Request-Id: hidden\r\n\r\n"
 HEAD = "POST /v1/query HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\n"
 MIB = 1 << 20
 # What the floods below may add to the memory of a server, beside the bodies that it may hold.
 ROOM_BYTES = 64 * MIB
-
-
-def memory(server):
-    """The resident bytes of the server's process."""
-    status = open(f"/proc/{server.process.pid}/status", encoding="ascii").read()
-    return int(re.search(r"^VmRSS:\s+(\d+) kB$", status, re.MULTILINE).group(1)) * 1024
 
 
 def everything(connection):
@@ -135,7 +131,7 @@ def test_broken_requests_get_at_most_one_answer(server):
 def test_pipelined_requests_without_reading(make_server):
     """Requests whose answers nobody reads are not taken in without end."""
     server = make_server("--idle-timeout-ms", 2000)
-    before = memory(server)
+    before = memory_bytes(server)
     sql = "SELECT hex(zeroblob(50000))"  # 100 KB for each answer
     request = post("/v1/query", {"sql": sql}) * 100
     with Connection(server) as connection:
@@ -145,14 +141,14 @@ def test_pipelined_requests_without_reading(make_server):
                 connection.send(request)
         except (TimeoutError, BrokenPipeError, ConnectionResetError):
             pass
-        assert memory(server) - before < ROOM_BYTES
+        assert memory_bytes(server) - before < ROOM_BYTES
         assert server.rows("SELECT 1") == [[1]]
 
 
 def test_a_thousand_connections_that_are_never_done(make_server):
     """Heads and bodies that come a byte at a time: others are served, each is cut off in time, memory stays bounded."""
     server = make_server("--header-timeout-ms", 2000, "--body-timeout-ms", 2000)
-    before = memory(server)
+    before = memory_bytes(server)
     beginnings = [b"GET /healthz HTTP/1.1\r\nX: ", (HEAD + "Content-Length: 1000000\r\n\r\n{").encode(),
                   (HEAD + "Transfer-Encoding: chunked\r\n\r\nfffff\r\n ").encode(), b"G"]
     started = time.monotonic()
@@ -161,7 +157,7 @@ def test_a_thousand_connections_that_are_never_done(make_server):
         slow.append(socket.create_connection((server.host, server.port), timeout=10))
         slow[-1].sendall(beginnings[number % len(beginnings)])
     assert server.rows("SELECT 1") == [[1]]
-    assert memory(server) - before < ROOM_BYTES
+    assert memory_bytes(server) - before < ROOM_BYTES
     for connection in slow:
         try:
             connection.sendall(b"x")
@@ -177,7 +173,7 @@ def test_a_thousand_connections_that_are_never_done(make_server):
         assert answer.count(b"HTTP/1.1 ") <= 1 and (not answer or answer.startswith(b"HTTP/1.1 408 ")), answer
         connection.close()
     assert time.monotonic() - started < 30
-    assert memory(server) - before < ROOM_BYTES
+    assert memory_bytes(server) - before < ROOM_BYTES
     assert server.rows("SELECT 1") == [[1]]
 
 
@@ -194,12 +190,12 @@ def test_a_thousand_connections_that_are_never_done(make_server):
 ], ids=lambda flood: repr(flood[:1] + flood[-8:]))
 def test_floods(server, flood):
     """Everything that has no end is cut off, with one answer, before it costs memory."""
-    before = memory(server)
+    before = memory_bytes(server)
     for _ in range(8):
         with Connection(server) as connection:
             send_all(connection, flood)
             answer = everything(connection)
             assert answer.count(b"HTTP/1.1 ") <= 1, answer[:1000]
             assert not answer or re.match(rb"HTTP/1\.1 (400|413|414|431) ", answer), answer[:200]
-    assert memory(server) - before < ROOM_BYTES
+    assert memory_bytes(server) - before < ROOM_BYTES
     assert server.rows("SELECT 1") == [[1]]

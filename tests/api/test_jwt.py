@@ -125,11 +125,12 @@ def test_keys_are_fetched_and_renewed(tmp_path, provider):
 def test_a_provider_may_be_careless(tmp_path, provider):
     """It may call the keys plain text, want a secret in the URL, or not answer at all."""
     answers = [(404, b"")] + [(200, json.dumps({"keys": [provider.public]}).encode())] * 100
-    hangs = threading.Event()
+    hangs, is_asked = threading.Event(), threading.Event()
 
     class Keys(http.server.BaseHTTPRequestHandler):
         def do_GET(self):
             if hangs.is_set():
+                is_asked.set()
                 time.sleep(60)
             code, body = answers.pop(0) if self.path == "/keys?code=hidden" else (403, b"")
             self.send_response(code)
@@ -148,7 +149,7 @@ def test_a_provider_may_be_careless(tmp_path, provider):
         hangs.set()
         assert status(server, provider.token({"kid": "unknown"})) == 401  # makes it ask again
         assert status(server, provider.token()) == 200
-        time.sleep(1)
+        eventually(lambda: status(server, provider.token({"kid": "unknown"})) == 401 and is_asked.is_set(), poll_s=0.2)
         assert server.stop() == 0
         assert "status 404" in server.log() and "hidden" not in server.log()
         web.shutdown()

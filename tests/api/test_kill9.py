@@ -2,13 +2,12 @@
 there. Each transaction inserts three rows and counts in a fourth, so that a lost or doubled one shows."""
 
 import threading
-import time
 
 import requests
 
 ROUNDS = 50
 WRITERS = 6
-LOAD_S = 0.25
+WRITES_BEFORE_A_KILL = 60
 PARTS = 3
 
 
@@ -61,7 +60,7 @@ def test_nothing_acknowledged_is_lost_by_kill_9(make_server):
             next_key += 100_000
         for writer in writers:
             writer.start()
-        time.sleep(LOAD_S)
+        server.wait_for(lambda all_of=writers: sum(len(each.applied) for each in all_of) >= WRITES_BEFORE_A_KILL)
         server.kill()
         for writer in writers:
             writer.join(30)

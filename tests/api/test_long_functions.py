@@ -1,7 +1,6 @@
 """Functions that plain SQLite cannot interrupt stop at the statement's time limit."""
 
-import os
-import pathlib
+from tests.harness.events import processor_seconds
 
 LIMIT_S = 0.5
 WORDS = "a " * 100_000
@@ -20,11 +19,6 @@ CASES = {
     "json_replace": f"SELECT length(jsonb_replace(a, {', '.join([LAST + ', 1'] * 450)})) FROM list",
     "json_remove": f"SELECT length(jsonb_remove(a, {', '.join([LAST] * 900)})) FROM list",
 }
-
-
-def processor_seconds(server):
-    fields = pathlib.Path(f"/proc/{server.process.pid}/stat").read_text().rsplit(") ", 1)[1].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
 
 def test_they_stop_in_queries_and_in_transactions(make_server):

@@ -282,11 +282,15 @@ def test_a_leader_that_has_not_reached_an_index_says_so(two):
 def test_a_running_transaction_is_no_failed_one(two):
     one, other = two
     one.must_write("CREATE TABLE slow (a TEXT)")
-    body = {"statements": [{"sql": "INSERT INTO slow SELECT pg_sleep(1)::text"}]}
+    holder = subprocess.Popen(["psql", "-qAt", one.uri], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+    print("BEGIN; LOCK TABLE slow; SELECT 1;", file=holder.stdin, flush=True)
+    assert holder.stdout.readline() == "1\n"
+    body = {"statements": [{"sql": "INSERT INTO slow VALUES ('a')"}], "timeout_ms": 60000}
     writer = threading.Thread(target=one.post, args=("/v1/transactions", body), kwargs={"headers": {"Idempotency-Key": "slow"}})
     writer.start()
-    time.sleep(0.5)
+    eventually(lambda: other.rows("SELECT 1 FROM pg_locks WHERE relation = 'slow'::regclass AND NOT granted"))
     assert other.get("/v1/transactions/slow").json()["state"] == "in_doubt"
+    holder.communicate("COMMIT;\n", timeout=60)
     writer.join()
     assert other.get("/v1/transactions/slow").json()["state"] == "committed"
 

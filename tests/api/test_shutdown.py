@@ -9,6 +9,13 @@ import requests
 
 from raw_http import Connection, post
 
+from tests.harness.events import wait_read, wait_working
+from tests.harness.ports import is_listening
+from tests.harness.waiting import eventually
+
+# By each writer, before the server is stopped.
+WRITES = 20
+
 
 class Writer(threading.Thread):
     """Writes rows of its own one after the other until the server goes away; remembers what became of each."""
@@ -62,7 +69,7 @@ def test_graceful_stop_under_load_loses_nothing(make_server, mode):
         round_of_writers = [Writer(server, len(writers) + i) for i in range(8)]
         for writer in round_of_writers:
             writer.start()
-        time.sleep(1)
+        server.wait_for(lambda writers=round_of_writers: all(len(each.applied) >= WRITES for each in writers))
         assert server.stop() == 0
         for writer in round_of_writers:
             writer.join(30)
@@ -81,7 +88,7 @@ def test_a_request_in_flight_is_answered(make_server):
         idle.send(b"GET /healthz HTTP/1.1\r\nHost: x\r\n\r\n")
         assert idle.response()[0] == 200
         busy.send(post("/v1/query", {"sql": slow, "timeout_ms": 60_000}))
-        time.sleep(0.2)
+        wait_working(server)
         server.terminate()
         assert idle.is_closed()
         status, headers, _ = busy.response()
@@ -95,9 +102,9 @@ def test_a_request_being_received_is_answered(make_server):
     request = post("/v1/query", {"sql": "SELECT 1"})
     with Connection(server) as connection:
         connection.send(request[:-5])
-        time.sleep(0.2)
+        wait_read(connection.socket)
         server.terminate()
-        time.sleep(0.3)
+        eventually(lambda: not is_listening(server.port))
         connection.send(request[-5:])
         status, headers, _ = connection.response()
         assert status in (200, 503) and headers["connection"] == "close"
@@ -108,7 +115,7 @@ def test_a_client_that_never_ends_does_not_keep_the_server(make_server):
     server = make_server("--shutdown-timeout-ms", 500)
     with Connection(server) as connection:
         connection.send(b"POST /v1/query HTTP/1.1\r\nHost: x\r\nContent-Length: 10\r\n\r\n{")
-        time.sleep(0.2)
+        wait_read(connection.socket)
         started = time.monotonic()
         assert server.stop() == 0
         assert time.monotonic() - started < 10

@@ -15,6 +15,7 @@ import requests
 
 from conftest import assert_problem
 
+from tests.harness.events import memory_bytes, wait_working
 from tests.harness.waiting import eventually
 
 ALL_ENGINES = True
@@ -38,8 +39,7 @@ def lines_of(response):
 
 
 def resident_kib(server):
-    status = open(f"/proc/{server.process.pid}/status").read()
-    return int(status.split("VmRSS:")[1].split()[0])
+    return memory_bytes(server) // 1024
 
 
 @contextlib.contextmanager
@@ -357,11 +357,11 @@ def test_an_sql_error_in_the_middle_is_told_in_the_last_line(server):
 def test_shutdown_ends_streams_and_says_so(make_server):
     server = make_server("--shutdown-timeout-ms", "1000")
     with raw_query(server, numbers(10**9)) as reading, raw_query(server, numbers(10**9), receive_buffer=16384) as stuck:
-        assert stuck.recv(15)
+        assert stuck.recv(15) and reading.recv(1, socket.MSG_PEEK)
         result = []
         reader = threading.Thread(target=lambda: result.append(read_to_end(reading)[-5000:]))
         reader.start()
-        time.sleep(0.3)
+        wait_working(server)
         started = time.monotonic()
         assert server.stop() == 0
         assert time.monotonic() - started < 10

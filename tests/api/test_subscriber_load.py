@@ -24,6 +24,7 @@ from feeds import caught_up, keep_history, live, metric, page
 from shape_client import Shape
 from webhook_receiver import Receiver
 
+from tests.harness.events import memory_bytes
 from tests.harness.waiting import eventually
 
 MIB = 1 << 20
@@ -111,7 +112,7 @@ def watched(server: Server) -> Iterator[list[float]]:
 
 
 def peak_bytes(server: Server) -> int:
-    return int(re.findall(r"VmHWM:\s+(\d+)", pathlib.Path(f"/proc/{server.process.pid}/status").read_text())[0]) * 1024
+    return memory_bytes(server, "VmHWM")
 
 
 def ticks(server: Server, thread: str) -> int:

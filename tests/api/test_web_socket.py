@@ -10,6 +10,8 @@ import pytest
 from browser import Browser
 from raw_http import Connection
 
+from tests.harness.events import wait_working
+
 # `messages` are sent at once; resolves with as many answers.
 TALK = """new Promise((done, fail) => {
   const [url, protocols, messages] = %s;
@@ -103,7 +105,7 @@ def test_the_server_stops_although_a_busy_client_does_not_confirm_the_end(make_s
         connection.send(UPGRADE.format(host="x", more=""))
         connection.response(head_only=True)
         connection.send(bytes([0x81, 0x80 | 126]) + len(message).to_bytes(2, "big") + bytes(4) + message)
-        time.sleep(0.1)
+        wait_working(server)
         stopping = threading.Thread(target=server.stop)
         stopping.start()
         stopping.join(15)

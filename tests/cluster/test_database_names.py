@@ -1,12 +1,13 @@
 """Every process finds the database that has a name now, whichever process has created or deleted it."""
 
 import concurrent.futures
-import time
 from collections.abc import Callable
 from typing import Any
 
 import requests
 from processes import PATIENT, Cluster, Node
+
+from tests.harness.events import wait_unread
 
 ROUNDS = 3
 
@@ -52,7 +53,7 @@ def test_a_node_that_lags_and_a_witness_find_the_present_database(make_cluster: 
                 replace(leader, value)
                 # These wait in its socket, and reach it together with the entries that it has missed.
                 reads = [pool.submit(read, lagging) for read in (by_query, by_libsql)]
-                time.sleep(0.05)
+                wait_unread(lagging.http_port, len(reads))
             finally:
                 lagging.resume()
             assert [read.result() for read in reads] == [value] * 2

@@ -8,6 +8,8 @@ from chaos.client import APPLIED, UNKNOWN, ask
 from load import TABLE, Load
 from processes import PATIENCE_S, PATIENT, wait_until
 
+from tests.harness.events import wait_unread
+
 KILLS = 6
 MAX_FAILOVER_S = 10
 MAX_HANDOVER_S = 10
@@ -132,7 +134,7 @@ def test_a_leader_that_was_away_does_not_answer_from_the_past(make_cluster):
         writes = {key: pool.submit(ask, old, "POST", "/v1/transactions",
                                    {"statements": [{"sql": f"INSERT INTO written VALUES ({key}, 'waited')"}]}, PATIENCE_S)
                   for key in range(1, 5)}
-        time.sleep(0.5)  # they have been sent; if not yet, that is no mistake
+        wait_unread(old.http_port, len(reads) + len(writes))
         old.resume()
         answers = [read.result() for read in reads]
         outcomes = {key: write.result().outcome for key, write in writes.items()}
@@ -167,7 +169,7 @@ def test_a_leader_that_was_away_refuses_nothing_by_what_it_remembers(make_cluste
                 for row in rows]
             reads = [pool.submit(ask, old, "POST", "/v1/query", {
                 "sql": "SELECT min(version) FROM register", "consistency": "leader"}, PATIENCE_S) for _ in rows]
-            time.sleep(0.5)  # they have been sent; if not yet, that is no mistake
+            wait_unread(old.http_port, len(reads) + len(writes))
             old.resume()
             for write in writes:
                 assert write.result().status in (200, 503), write.result().body

@@ -1,10 +1,11 @@
 """A transaction that changes hundreds of megabytes goes into the log part by part: no node has much of it in memory."""
 
-import pathlib
 import threading
 
 import pytest
 from processes import PATIENCE_S, PATIENT, wait_until
+
+from tests.harness.events import memory_bytes
 
 ROWS = 150_000
 ROW_BYTES = 1_000
@@ -27,8 +28,7 @@ def write(leader, sql, mode):
 
 def most_memory(node):
     """The most that the process has ever had, in MiB."""
-    status = pathlib.Path(f"/proc/{node.process.pid}/status").read_text()
-    return next(int(line.split()[1]) // 1024 for line in status.splitlines() if line.startswith("VmHWM"))
+    return memory_bytes(node, "VmHWM") // 2**20
 
 
 def check_memory(cluster):

@@ -3,7 +3,6 @@
 import contextlib
 import sqlite3
 import subprocess
-import time
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
@@ -29,7 +28,7 @@ def test_the_backup_has_every_acknowledged_write(make_cluster, tmp_path, leader_
     leader.must_write("CREATE TABLE t (id INTEGER PRIMARY KEY)")
     with ThreadPoolExecutor(3) as clients:
         written = clients.map(write_until_stopped, cluster)
-        time.sleep(1)
+        leader.wait_for(lambda: leader.rows("SELECT count(*) FROM t")[0][0] >= 100)
         for node in cluster.others(leader):
             node.process.terminate()
         if leader_stays:
