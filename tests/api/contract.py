@@ -1,6 +1,7 @@
 """openapi.yaml as a check on responses: the status, the headers, the content type and the body of each must be documented
 for the method and path that it answers. Every response that a `Server` of conftest.py receives is checked."""
 
+import functools
 import json
 import re
 
@@ -80,11 +81,15 @@ def link_schemas():
 # They are filled afterwards, because some contain themselves.
 SCHEMAS = {name: {} for name in [*DOCUMENT["components"]["schemas"], *EXACT]}
 link_schemas()
+# The schemas that check() has been given, by their ids, each with its linked form.
+PREPARED = {}
 
 
 def check(value, schema, where="value"):
     """The value fits the schema, which may refer to those of the document."""
-    schema = linked(as_json_schema(schema))
+    if id(schema) not in PREPARED:
+        PREPARED[id(schema)] = schema, linked(as_json_schema(schema))
+    _, schema = PREPARED[id(schema)]
     if surely_fits(value, schema):
         return
     errors = [f"{'/'.join(map(str, error.absolute_path))}: {error.message}"
@@ -92,6 +97,7 @@ def check(value, schema, where="value"):
     assert not errors, f"{where}: {errors[:3]}"
 
 
+@functools.cache
 def find_operation(method, path):
     """The responses documented for a request, or None for one to a path or with a method that is not documented."""
     method = "get" if method == "HEAD" else method.lower()
