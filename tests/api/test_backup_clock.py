@@ -2,16 +2,12 @@
 
 import datetime
 import pathlib
-import sys
 import time
 from typing import Any
 
 import pytest
 from backups import restored_rows, run, wait_for_backup
-from conftest import ROOT
 from tenants import must, write
-
-sys.path.append(str(ROOT))
 
 from tests.chaos.shim import ShimControl, compile_shim
 
@@ -25,7 +21,7 @@ def now() -> str:
 
 @pytest.mark.parametrize(("database", "every_ms"), [("main", 50), ("main", 600_000), ("shop", 50)])
 def test_an_ambiguous_time_is_refused(make_server: Any, tmp_path: pathlib.Path, database: str, every_ms: int) -> None:
-    clock, place = ShimControl(compile_shim(tmp_path), tmp_path, "n1", tmp_path), tmp_path / "backups"
+    clock, place = ShimControl(compile_shim(), tmp_path, "n1", tmp_path), tmp_path / "backups"
     server = make_server("--db", "n1.db", "--backup-to", place, "--backup-every-ms", every_ms,
                          environment=clock.environment())
     wait_for_backup(server)

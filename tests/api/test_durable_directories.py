@@ -1,23 +1,18 @@
 """A new directory survives a power cut only if its parent is synced afterwards."""
 
 import pathlib
-import subprocess
-import sys
 from typing import Any
 
 from backups import EVERY, run, wait_for_backup
 from conftest import ROOT
 from tenants import create
 
-sys.path.append(str(ROOT))
-
-from tests.chaos.shim import find_compiler
+from tests.harness.preloading import library_of
 
 
 def test_the_parent_of_every_directory_that_stays_is_synced(make_server: Any, tmp_path: pathlib.Path) -> None:
-    library, trace, place = tmp_path / "trace.so", tmp_path / "trace", tmp_path / "backups/of/shop"
-    source = ROOT / "tests/api/trace_directories.c"
-    subprocess.run([find_compiler(), "-shared", "-fPIC", "-o", library, source, "-ldl"], check=True)
+    trace, place = tmp_path / "trace", tmp_path / "backups/of/shop"
+    library = library_of(ROOT / "tests/api/trace_directories.c")
     environment = {"LD_PRELOAD": str(library), "TRACE_FILE": str(trace)}
     server = make_server("--db", "deep/below/n1.db", "--backup-to", place, *EVERY, "--backup-snapshot-every-ms", 300,
                          environment=environment)

@@ -91,7 +91,7 @@ def is_killed(directory, library, name, write):
 
 @pytest.mark.parametrize("name", ["main", "old", "recorded", "new"])
 def test_a_kill_before_any_write_leaves_files_that_open(tmp_path, prepared, name):
-    library = compile_shim(tmp_path)
+    library = compile_shim()
     for write in itertools.count(1):
         assert write < MAX_WRITES
         directory = tmp_path / f"before-write-{write}"

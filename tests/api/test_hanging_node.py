@@ -1,16 +1,12 @@
 """Several nodes in one process, of which one has a disk that does not respond."""
 
-import shutil
-import sys
 import time
 
 import pytest
 
-from conftest import ROOT, Server
+from conftest import Server
 
-sys.path.append(str(ROOT))
-
-from tests.chaos.shim import COMPILERS, ShimControl, compile_shim  # noqa: E402  (found only now)
+from tests.chaos.shim import ShimControl, compile_shim
 
 WRITE = "INSERT INTO item (id) VALUES (NULL)"
 
@@ -18,9 +14,7 @@ WRITE = "INSERT INTO item (id) VALUES (NULL)"
 @pytest.fixture
 def hanging(tmp_path):
     """A server and what makes its disk hang."""
-    if not any(shutil.which(name) for name in COMPILERS):
-        pytest.skip("a C compiler is needed for the preloaded library")
-    shim = ShimControl(compile_shim(tmp_path), tmp_path, "disk", tmp_path)
+    shim = ShimControl(compile_shim(), tmp_path, "disk", tmp_path)
     server = Server(tmp_path, environment=shim.environment()).start()
     yield server, shim
     shim.heal_hang()

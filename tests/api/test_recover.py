@@ -11,6 +11,7 @@ import pytest
 from conftest import BINARY
 
 from tests.harness.commands import quorate
+from tests.harness.preloading import library_of
 
 WAIT_S = 60
 NODES = ("n1", "n2", "n3")
@@ -106,10 +107,7 @@ def test_an_operator_chooses_between_copies_that_differ(make_server):
 
 
 def test_a_recovery_can_be_killed_at_any_moment_and_repeated(make_server, tmp_path):
-    library = tmp_path / "die_at_call.so"
-    compiler = shutil.which("clang-19") or shutil.which("cc")
-    subprocess.run([compiler, "-shared", "-fPIC", "-o", library, pathlib.Path(__file__).with_name("die_at_call.c"), "-ldl"],
-                   check=True, timeout=WAIT_S)
+    library = library_of(pathlib.Path(__file__).with_name("die_at_call.c"))
     origin = stop_with_three_contents(make_server(folder="origin"))
     decided = 0
     for call in range(1, 200):

@@ -90,7 +90,7 @@ class Run:
 
     def build_cluster(self):
         options, faults = self.options, set(self.options.faults)
-        library = compile_shim(self.folder) if faults & SHIM_FAULTS else None
+        library = compile_shim() if faults & SHIM_FAULTS else None
         count = 1 if options.embedded else options.nodes
         is_root = os.geteuid() == 0
         small = {random.Random(options.seed).randrange(count)} if "disk_full" in faults and is_root else set()

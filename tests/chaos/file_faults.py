@@ -102,9 +102,7 @@ def power_cut(situation: Situation) -> Iterator[str]:
     that copies a whole file each time, and is too slow for a whole run."""
     rng, hosts = situation.rng, situation.cluster.hosts
     hosts = hosts if rng.random() < WHOLE_CLUSTER_SHARE else [rng.choice(hosts)]
-    library = hosts[0].folder / "power_cut.so"
-    if not library.exists():
-        compile_library(library.parent)
+    library = compile_library()
     with contextlib.ExitStack() as stack:
         for host in hosts:
             host.kill()

@@ -4,9 +4,9 @@ import os
 import pathlib
 import random
 import shutil
-import subprocess
 
-from .shim import find_compiler
+from tests.harness.preloading import library_of
+
 from .volumes import Folder
 
 SECTOR_BYTES = 512
@@ -17,12 +17,8 @@ SURVIVAL = (0.0, 0.0, 0.5, 0.97, 1.0)
 Tree = dict[str, "int | Tree"]
 
 
-def compile_library(folder: pathlib.Path) -> pathlib.Path:
-    library = folder / "power_cut.so"
-    source = pathlib.Path(__file__).with_suffix(".c")
-    flags = ["-shared", "-fPIC", "-Wall", "-Wextra", "-Werror"]
-    subprocess.run([find_compiler(), *flags, "-o", library, source], check=True)
-    return library
+def compile_library() -> pathlib.Path:
+    return library_of(pathlib.Path(__file__).with_suffix(".c"))
 
 
 def tear(flushed: bytes, written: bytes, chance: random.Random) -> bytes:

@@ -1,29 +1,13 @@
 """The preloaded library of shim.c, and the files by which it is told what to do."""
 
 import pathlib
-import shutil
 import struct
-import subprocess
 
-SOURCE = pathlib.Path(__file__).with_name("shim.c")
-COMPILERS = ("clang-19", "cc")
-COMPILE_TIMEOUT_S = 60
+from tests.harness.preloading import library_of
 
 
-def find_compiler() -> str:
-    compiler = next((name for name in COMPILERS if shutil.which(name)), None)
-    if compiler is None:
-        raise RuntimeError(f"none of {', '.join(COMPILERS)} is installed, which the faults of disks and clocks need")
-    return compiler
-
-
-def compile_shim(folder):
-    """Compiles the library into `folder`. Returns its path."""
-    library = pathlib.Path(folder) / "shim.so"
-    compiler = find_compiler()
-    subprocess.run([compiler, "-shared", "-fPIC", "-O2", "-Wall", "-Wextra", "-Werror", "-o", library, SOURCE, "-ldl"],
-                   check=True, timeout=COMPILE_TIMEOUT_S)
-    return library
+def compile_shim():
+    return library_of(pathlib.Path(__file__).with_name("shim.c"))
 
 
 class ShimControl:

@@ -18,7 +18,7 @@ from tests.harness.waiting import wait_until
 from .client import ask
 from .hosts import Host
 from .networks import LoopbackNetwork, NamespaceNetwork, run
-from .shim import COMPILERS, ShimControl, compile_shim
+from .shim import ShimControl, compile_shim
 from .sweep import command_line, sweep
 from .volumes import Folder, SmallDisk
 
@@ -38,7 +38,6 @@ MAY_NETWORK = all(map(shutil.which, ("ip", "tc", "iptables"))) and is_allowed(
     "sh", "-c", "ip link add probe0 type bridge && ip link add probe1 type veth peer name probe2 && iptables -L")
 needs_namespaces = pytest.mark.skipif(not MAY_NETWORK, reason="needs ip, tc and iptables, and root that may use them")
 needs_root = pytest.mark.skipif(not MAY_MOUNT, reason="needs root that may mount")
-needs_compiler = pytest.mark.skipif(not any(map(shutil.which, COMPILERS)), reason="needs a C compiler")
 
 
 @pytest.fixture
@@ -243,11 +242,10 @@ for line in sys.stdin:
 """
 
 
-@needs_compiler
 def test_failing_flushes_and_a_jumping_clock(tmp_path):
     data = tmp_path / "data"
     (data / "n1").mkdir(parents=True)
-    control = ShimControl(compile_shim(tmp_path), tmp_path, "n1", data)
+    control = ShimControl(compile_shim(), tmp_path, "n1", data)
     watched = subprocess.Popen([sys.executable, "-c", WATCH], env={**os.environ, **control.environment()},
                                stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
 

@@ -271,7 +271,7 @@ def work_until_one_ends(cluster, tenants, chance):
 def test_power_cuts_lose_nothing_and_damage_nothing(make_cluster, tmp_path, request, size):
     chance = random.Random(size)
     cluster = make_cluster(size, FORGETFUL, start=False)
-    library = compile_library(tmp_path)
+    library = compile_library()
     for node in cluster:
         node.shim = PowerSupply(library, node.volume.path)
         request.addfinalizer(node.shim.close)

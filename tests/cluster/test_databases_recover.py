@@ -117,7 +117,7 @@ def test_after_a_power_cut_every_write_and_key_is_kept(make_cluster, tmp_path):
     cluster = make_cluster(1, QUICK_STOP, start=False)
     [node] = cluster
     chance = random.Random(1)
-    with contextlib.closing(PowerSupply(compile_library(tmp_path), node.volume.path)) as supply:
+    with contextlib.closing(PowerSupply(compile_library(), node.volume.path)) as supply:
         node.shim = supply
         tenants = Tenants(cluster.start(), "a", "b", "c")
         bodies = {name: {"statements": [{"sql": tenants.next_row(name)}]} for name in tenants.counts}

@@ -2,13 +2,12 @@
 
 import concurrent.futures
 import pathlib
-import shutil
-import subprocess
 from types import SimpleNamespace
 
 import pytest
 from processes import PATIENCE_S, PATIENT
 
+from tests.harness.preloading import library_of
 from tests.harness.waiting import wait_until
 
 # See deadly_function.c.
@@ -17,12 +16,8 @@ INSERT = "INSERT INTO item DEFAULT VALUES"
 
 
 @pytest.fixture(scope="module")
-def library(tmp_path_factory):
-    path = tmp_path_factory.mktemp("library") / "deadly_function.so"
-    source = pathlib.Path(__file__).with_name("deadly_function.c")
-    compiler = shutil.which("clang-19") or shutil.which("cc")
-    subprocess.run([compiler, "-shared", "-fPIC", "-o", path, source], check=True, timeout=PATIENCE_S)
-    return path
+def library():
+    return library_of(pathlib.Path(__file__).with_name("deadly_function.c"))
 
 
 @pytest.fixture

@@ -113,7 +113,7 @@ def test_power_cuts_keep_rows_and_keys_together(make_cluster, tmp_path, request)
     chance = random.Random(3)
     # The log is cut about every 40 writes.
     cluster = make_cluster(3, [*QUICK_STOP, "--log-retain-bytes", "30000"], start=False)
-    library = compile_library(tmp_path)
+    library = compile_library()
     for node in cluster:
         node.shim = PowerSupply(library, node.volume.path)
         request.addfinalizer(node.shim.close)

@@ -1,10 +1,9 @@
 """A node whose disk does not respond, as network storage and dying disks do: it neither fails nor works."""
 
-import shutil
 import time
 
 import pytest
-from chaos.shim import COMPILERS, ShimControl, compile_shim
+from chaos.shim import ShimControl, compile_shim
 from processes import Cluster, wait_until
 
 MAX_GAP_S = 30  # it takes about 7; a busy machine may need longer
@@ -13,13 +12,11 @@ WRITE = "INSERT INTO item (writer) VALUES ('{}')"
 
 @pytest.fixture
 def make_cluster(tmp_path):
-    if not any(shutil.which(name) for name in COMPILERS):
-        pytest.skip("a C compiler is needed for the preloaded library")
     clusters = []
 
     def make(*flags):
         clusters.append(Cluster(tmp_path, flags=flags))
-        library = compile_shim(tmp_path)
+        library = compile_shim()
         for node in clusters[-1]:
             node.shim = ShimControl(library, tmp_path, node.name, node.volume.path)
         return clusters[-1].start()

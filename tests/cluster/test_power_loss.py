@@ -19,8 +19,8 @@ SIGNS_OF_DAMAGE = ("is quarantined", "cannot be used", "has lost", "not trusted"
 
 
 @pytest.fixture(scope="module")
-def library(tmp_path_factory):
-    return compile_library(tmp_path_factory.mktemp("power"))
+def library():
+    return compile_library()
 
 
 @pytest.fixture

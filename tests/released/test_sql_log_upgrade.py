@@ -9,8 +9,9 @@ import sqlite3
 import pytest
 import requests
 
-from tests.harness.commands import quorate, run
+from tests.harness.commands import quorate
 from tests.harness.paths import ROOT
+from tests.harness.preloading import library_of
 
 # Every nth step is tried; 1 tries all of them.
 STRIDE = int(os.environ.get("QUORATE_KILL_STRIDE", "4"))
@@ -19,10 +20,8 @@ UPGRADED = "is upgraded from Quorate 0.1"
 
 
 @pytest.fixture(scope="module")
-def die_at_call(tmp_path_factory):
-    library = tmp_path_factory.mktemp("shim") / "die_at_call.so"
-    run("clang-19", "-shared", "-fPIC", "-o", library, ROOT / "tests/api/die_at_call.c", "-ldl")
-    return library
+def die_at_call():
+    return library_of(ROOT / "tests/api/die_at_call.c")
 
 
 @pytest.mark.parametrize(("fixture", "name"), [
