@@ -14,6 +14,7 @@ from row_client import Rows  # noqa: E402
 
 from tests.harness import commands  # noqa: E402
 from tests.harness.paths import BINARY, ROOT  # noqa: E402, F401  (passed on)
+from tests.harness.preloading import cheap_passwords  # noqa: E402
 from tests.harness.server import ServerProcess  # noqa: E402
 from tests.harness.waiting import eventually  # noqa: E402
 
@@ -29,7 +30,8 @@ class Server(ServerProcess):
 
     def __init__(self, folder, *flags, environment=None):
         self.folder = pathlib.Path(folder)
-        super().__init__(self.folder / "server.log", self.folder, commands.environment(**environment or {}))
+        variables = commands.environment(**cheap_passwords() | (environment or {}))
+        super().__init__(self.folder / "server.log", self.folder, variables)
         self.flags = flags
         self.url = None
         self.session = requests.Session()

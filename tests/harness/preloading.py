@@ -31,3 +31,8 @@ def library_of(source: Path) -> Path:
         run(find_compiler(), "-shared", "-fPIC", "-O1", "-Wall", "-Wextra", "-Werror", "-o", partial, source, "-ldl")
         partial.replace(library)
     return library
+
+
+def cheap_passwords() -> dict[str, str]:
+    """Returns the variables with which a server sleeps for most of the time of a password's hash."""
+    return {"LD_PRELOAD": str(library_of(Path(__file__).with_name("passwords.c")))}
