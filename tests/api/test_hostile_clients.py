@@ -59,7 +59,7 @@ class Others:
             waited = time.monotonic() - began
             # Whoever is told to come back later does so.
             self.worst[name] = max(self.worst.get(name, 0), waited if status == 200 else 1000)
-            if self.stopped.wait(0.02):
+            if self.stopped.wait(0.1):
                 return
 
     refusal = None  # the latest answer to a write that was refused
