@@ -170,3 +170,16 @@ def changed_tests(released: Path, later: list[Path], group: str = "api") -> list
                 if not any(is_in(tree, file, name, pieces) for tree in later):
                     changed.append(f"{file.name}::{name}")
     return changed
+
+
+def changed_apart_from(rewrite: list[Path], released: Path, later: list[Path], group: str = "api") -> list[str]:
+    """`rewrite` is empty, or has the trees before and after changes that do not count."""
+    changed = changed_tests(released, later, group)
+    if not rewrite or not changed:
+        return changed
+    before, after = rewrite
+    otherwise = {*changed_tests(released, [before], group), *changed_tests(after, later, group)}
+    # One that the rewrite has removed is in neither list.
+    files = {test: after / "tests" / group / test.partition("::")[0] for test in changed}
+    return [test for test in changed
+            if test in otherwise or test.partition("::")[2] not in definitions(after, files[test])]

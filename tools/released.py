@@ -16,7 +16,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from xml.etree import ElementTree
 
-from tools.changed_tests import changed_tests
+from tools.changed_tests import changed_apart_from
 from tools.new_files import NoHistoryError, require_commit
 from tools.released_repairs import repair_tests
 
@@ -29,6 +29,9 @@ GROUPS = {"api": "0.1", "sdk": "0.1", "mount": "0.5", "volume": "0.5"}
 # These measure, inject faults or upgrade. They say nothing about programs that were written against the release.
 NOT_RUN = ("mount/test_mount_bench.py", "mount/test_mount_chaos.py", "mount/test_upgrade_under_mount.py",
            "volume/test_volume_chaos.py")
+# For a release, two later commits between which its tests only changed how they wait, launch and run commands. With
+# --changed, a test is not run again for that.
+REWRITES = {"9703e153": ("75db8e54", "b3b2c436")}
 # With --changed, these stand for the tests of a release's clients.
 SOME_CLIENT_TESTS = [f"sdk/test_clients.py::test_{name}" for name in
                      ("values_are_exact", "a_write_whose_response_is_lost_is_not_done_again")]
@@ -79,10 +82,11 @@ def tests_of_its_own(release: str, tree: Path) -> list[str]:
     """Returns the tests that neither today's tree nor a later release has as they were, and some of its clients."""
     with tempfile.TemporaryDirectory() as scratch:
         later = [Path(scratch, name) for name in list(RELEASES)[list(RELEASES).index(release) + 1 :]]
-        for path in later:
+        rewrite = [Path(scratch, commit) for commit in REWRITES.get(release, ())]
+        for path in later + rewrite:
             unpack(path.name, path)
         own = [name_in(group, test) for group in groups_of(release) if group != "sdk"
-               for test in changed_tests(tree, [*later, Path.cwd()], group)]
+               for test in changed_apart_from(rewrite, tree, [*later, Path.cwd()], group)]
     return own + (SOME_CLIENT_TESTS if (tree / "clients").exists() else [])
 
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tools.changed_tests import changed_tests
+from tools.changed_tests import changed_apart_from, changed_tests
 
 RELEASED = {
     "tests/api/conftest.py": "class Server:\n  def send(self): 'start'\ndef server(): Server()",
@@ -118,3 +118,16 @@ def test_a_group_reaches_the_helpers_of_another(tmp_path):
              "tests/mount/mounts.py": "from chaos.hosts import LIMIT", "tests/chaos/hosts.py": "LIMIT = 1"}
     released, present = write_tree(tmp_path / "released", files=files), write_tree(tmp_path / "now", "1", "2", files)
     assert changed_tests(released, [present], "volume") == ["test_a.py::test_a"]
+
+
+@pytest.mark.parametrize(("bodies", "is_changed"), [
+    (("1", "2", "2"), False),
+    (("3", "2", "2"), True),
+    (("1", "2", "3"), True),
+    (("1", None, None), True),
+])
+def test_only_the_changes_of_a_rewrite_do_not_count(tmp_path, bodies, is_changed):
+    released, before, after, present = (
+        write_tree(tmp_path / str(number), files={"tests/api/test_a.py": f"def test_a(): {body}" if body else ""})
+        for number, body in enumerate(("1", *bodies)))
+    assert changed_apart_from([before, after], released, [present]) == ["test_a.py::test_a"] * is_changed
