@@ -79,7 +79,9 @@ Result<std::shared_ptr<MountedDatabase>> MountEntry::open() {
   Result<std::shared_ptr<MountedDatabase>> opened =
       MountedDatabase::create(context_, client_, std::move(*file_));
   file_.reset();
-  if (opened) database_ = *opened;
+  if (!opened) return opened;
+  database_ = *opened;
+  is_open_ = true;
   return opened;
 }
 

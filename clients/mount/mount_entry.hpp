@@ -31,7 +31,7 @@ class MountEntry {
   std::uint64_t listed_bytes() const { return listed_bytes_; }
   void note_listed_bytes(std::uint64_t bytes) { listed_bytes_ = bytes; }
   // Null until it has been opened.
-  std::shared_ptr<MountedDatabase> database() const { return database_; }
+  std::shared_ptr<MountedDatabase> database() const { return is_open_ ? database_ : nullptr; }
 
   // Brings the cache up to date, so that opening is quick. Precondition: it has not been opened.
   Result<void> prefetch();
@@ -52,7 +52,9 @@ class MountEntry {
   std::atomic<std::uint64_t> listed_bytes_;
   std::atomic<bool> has_checked_login_ = false;
   std::atomic<bool> is_owned_ = false;
-  std::atomic<std::shared_ptr<MountedDatabase>> database_;
+  // Set once, before the flag.
+  std::shared_ptr<MountedDatabase> database_;
+  std::atomic<bool> is_open_ = false;
   // Held while the database is fetched. Guards the file.
   std::mutex fetching_;
   std::optional<FetchedFile> file_;
