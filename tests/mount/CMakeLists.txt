@@ -1,5 +1,5 @@
 add_executable(mount_tests byte_locks_test.cpp page_fetch_test.cpp replica_trial.cpp replica_trial_test.cpp)
-target_link_libraries(mount_tests PRIVATE engine_main quorate_server quorate_clients SQLiteCpp SQLite::SQLite3)
+target_link_libraries(mount_tests PRIVATE engine_main quorate_clients SQLiteCpp SQLite::SQLite3)
 target_compile_options(mount_tests PRIVATE ${OPTIONS_OF_COLD})
 compile_together(mount_tests)
 add_test(NAME mount_tests COMMAND mount_tests)
