@@ -1,15 +1,14 @@
 """The compiler refuses a misuse of the locks of volumes, and the lint refuses locks that it cannot check."""
 
 import json
-import os
 import pathlib
 import shlex
-import subprocess
 
 import pytest
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-BUILD = pathlib.Path(os.environ.get("QUORATE_BINARY", ROOT / "build/release/quorate")).parent
+from tests.harness.commands import run
+from tests.harness.paths import BINARY, ROOT
+
 SOURCE = """
 #include "core/util/checked_mutex.hpp"
 using namespace quorate;
@@ -25,14 +24,13 @@ struct Counter {{
 
 
 def compile_with_volumes(body):
-    entries = json.loads((BUILD / "compile_commands.json").read_text())
+    entries = json.loads((BINARY.parent / "compile_commands.json").read_text())
     unit = next(entry for entry in entries if "quorate_clients-" in entry["file"]
                 and "clients/volume/sync/" in pathlib.Path(entry["file"]).read_text())
     words = shlex.split(unit["command"])
     # Only the presets have -Werror.
     command = [word for word in words[:words.index("-o")] if word != "-Werror"]
-    return subprocess.run([*command, "-fsyntax-only", "-x", "c++", "-"], input=SOURCE.format(body=body),
-                          capture_output=True, text=True, timeout=300)
+    return run(*command, "-fsyntax-only", "-x", "c++", "-", input=SOURCE.format(body=body), status=None, timeout_s=300)
 
 
 def test_a_correct_use_compiles():
@@ -67,6 +65,6 @@ def test_the_lint_refuses_unchecked_locks(tmp_path, file, line, is_refused):
     for directory in ("clients/fuse", "clients/volume/tree", "server"):
         (tmp_path / directory).mkdir(parents=True)
     (tmp_path / file).write_text(line + "\n")
-    done = subprocess.run(["bash", "-euc", 'source tools/lint.sh; cd "$1"; check_locks', "dev", tmp_path], cwd=ROOT,
-                          capture_output=True, text=True, timeout=60)
-    assert (done.returncode, f"{file}:1:" in done.stdout) == (int(is_refused), is_refused), done.stdout + done.stderr
+    done = run("bash", "-euc", 'source tools/lint.sh; cd "$1"; check_locks', "dev", tmp_path, cwd=ROOT,
+               status=int(is_refused))
+    assert (f"{file}:1:" in done.stdout) == is_refused
