@@ -2,6 +2,7 @@
 # Builds and runs the groups of tests, and counts their results.
 source tools/build.sh
 source tools/releases.sh
+source tools/sanitizers.sh
 
 readonly LAST_RELEASE=9703e153
 readonly SANITIZER_PACKAGES=(libclang-rt-19-dev llvm-19)
@@ -90,8 +91,9 @@ run_group() (
     runs+=("$log.xml=$status")
     ((status == 0)) || show_failures "$log"
   fi
-  if [[ $preset == release ]] && has_python_tests "$group"; then
+  if has_sanitized_python_tests "$preset" "$group" || { [[ $preset == release ]] && has_python_tests "$group"; }; then
     status=0
+    [[ $preset == release ]] || use_sanitized_binary "$preset"
     run_pytest "$group" "$log.pytest.xml" >"$log.pytest" 2>&1 || status=$?
     runs+=("$log.pytest.xml=$status")
     if ((status == 0)); then grep -E '^(SKIPPED|XFAIL)' "$log.pytest" || true; else tail -n 200 "$log.pytest"; fi
@@ -170,6 +172,7 @@ prepare() {
     export QUORATE_LAST_RELEASE
   fi
   if [[ " $* " == *" machines "* ]]; then ./dev package; install_machine_system build/packages/*.deb; fi
+  if has_sanitized_python_tests "$preset" "$@"; then prepare_sanitized_python_tests "$preset"; fi
 }
 
 # run_tests PRESET GROUP...: groups that compute run beside those that wait, and give way to them.

@@ -1,0 +1,12 @@
+if(QUORATE_SANITIZE)
+  add_executable(quorate-fuse faults.cpp main.cpp)
+  target_link_libraries(quorate-fuse PRIVATE quorate_clients CLI11::CLI11)
+  target_compile_options(quorate-fuse PRIVATE ${OPTIONS_OF_COLD})
+  # The tests expect the program's usual name, and the shared SQLite beside it.
+  set_target_properties(quorate-fuse PROPERTIES OUTPUT_NAME quorate RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/fuse)
+  file(MAKE_DIRECTORY ${CMAKE_BINARY_DIR}/fuse)
+  file(CREATE_LINK ../sqlite ${CMAKE_BINARY_DIR}/fuse/sqlite SYMBOLIC)
+  if(QUORATE_SANITIZE STREQUAL thread)
+    target_sources(quorate-fuse PRIVATE thread_sanitizer.cpp)
+  endif()
+endif()
