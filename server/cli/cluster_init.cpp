@@ -127,7 +127,7 @@ int run_cluster_init(SetupFlags flags, const BackupPlace& backup) {
   if (setup->is_done()) return setup->start();
   if (auto prepared = setup->prepare(only_own_address); !prepared)
     return report_setup_failure(prepared.error());
-  if (auto open = setup->check_others_can_join(); !open) return report_setup_failure(open.error());
+  setup->warn_if_nobody_can_join();
   // A restore narrows the mask, but all users may read the CA's certificate.
   const mode_t mask = ::umask(0077);
   const Result<RestoredStart> restored =

@@ -231,11 +231,12 @@ Result<void> NodeSetup::prepare(const std::function<Result<std::string>()>& find
   return {};
 }
 
-Result<void> NodeSetup::check_others_can_join() const {
-  if (!is_listen_from_file_ || !is_loopback(listen_.host) || is_loopback(hosts_.front())) return {};
-  return setup_mistake(given_.at("listen").place + " is a loopback address, so no machine could " +
-                       "join at " + hosts_.front() + ". Remove that line, or confirm it with " +
-                       "--listen " + flags_.listen + ".");
+void NodeSetup::warn_if_nobody_can_join() const {
+  if (!is_listen_from_file_ || !is_loopback(listen_.host) || is_loopback(hosts_.front())) return;
+  std::cerr << "quorate: " << given_.at("listen").place
+            << " is a loopback address, so no machine can join at " << hosts_.front()
+            << " without a proxy. To let them, change it to 0.0.0.0:" << listen_.port
+            << ", and restart the node.\n";
 }
 
 Result<void> NodeSetup::check_reachable_from(const std::string& host) const {

@@ -51,8 +51,8 @@ class NodeSetup {
   SetupSettings settings(const NodeId& node) const;
   // Where this machine reaches the node's HTTP API.
   std::string local_url() const;
-  // Fails if the configuration file alone keeps the HTTP API from other machines.
-  Result<void> check_others_can_join() const;
+  // Warns if the configuration file alone keeps the HTTP API from other machines.
+  void warn_if_nobody_can_join() const;
   // Fails if the node has a loopback address only because it listens there, and the host is another
   // machine.
   Result<void> check_reachable_from(const std::string& host) const;

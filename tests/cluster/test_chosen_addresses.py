@@ -4,7 +4,7 @@ import tomllib
 
 import pytest
 
-from tests.harness.commands import LEASH, run
+from tests.harness.commands import LEASH
 from tests.harness.paths import BINARY, ROOT
 from tests.harness.process import Process
 
@@ -40,11 +40,11 @@ def test_only_the_user_overrides_the_usual_address(tmp_path, text, options, list
     assert tomllib.loads(config.read_text()).items() >= (tomllib.loads(text) | {"listen": listen}).items()
 
 
-def test_a_chosen_loopback_address_that_nobody_could_join_is_refused(tmp_path):
+def test_a_chosen_loopback_address_that_nobody_could_join_gets_a_warning(tmp_path):
     (tmp_path / "quorate.toml").write_text('listen = "127.0.0.1:8080"\n')
-    refusal = run(*INIT, "--address", "10.0.0.3", cwd=tmp_path, status=2).stderr
-    assert "quorate.toml:1:1: listen is a loopback address, so no machine could join at 10.0.0.3" in refusal
-    assert [path.name for path in tmp_path.rglob("*") if path.is_file()] == ["quorate.toml"]
+    with Process(tmp_path / "log", tmp_path).launch([*INIT, "--address", "10.0.0.3"]) as node:
+        node.wait_log("quorate cluster join")
+        assert "quorate.toml:1:1: listen is a loopback address, so no machine can join at 10.0.0.3" in node.log()
 
 
 def test_the_example_chooses_nothing():
