@@ -105,7 +105,8 @@ def test_a_kill_before_any_write_leaves_files_that_open(tmp_path, prepared, name
     assert write > 10
 
 
-@pytest.mark.parametrize("case", ["main-killed", "old-killed", "old-restarted", "recorded-killed", "recorded-restarted"])
+@pytest.mark.parametrize("case", ["main-killed", "old-killed", "old-restarted",
+                                  "recorded-killed", "recorded-restarted"])
 def test_files_open_that_an_earlier_release_has_left_without_a_stamp(tmp_path, case):
     with tarfile.open(DAMAGED) as archive:
         archive.extractall(tmp_path)
