@@ -3,7 +3,7 @@
 source tools/test.sh
 
 # The groups of each part. tests/quick.toml chooses their Python tests.
-declare -rA QUICK_GROUPS=([faults]="cluster api contract" [mounts]="mount volume" [stored]=released [manual]="api tools")
+declare -rA QUICK_GROUPS=([faults]="cluster api contract" [mounts]="mount volume" [stored]=released [surface]="api tools")
 # Each simulator, with the number of its seeds that follow from the commit.
 declare -rA COMMIT_SEEDS=([sim/quorate-sim]=100 [mount/quorate-mount-sim]=15 [volume/quorate-volume-sim]=10)
 # The changed paths' group starts no further test after this time.
@@ -62,11 +62,11 @@ command_quick() {
     controls) simulate with_controls ;;
     seeds) simulate without_controls ;;
     changed) run_changed_group ;;
-    faults | mounts | stored | manual)
+    faults | mounts | stored | surface)
       suite=$1
       read -ra groups <<<"${QUICK_GROUPS[$1]}"
       run_tests release "${groups[@]}"
       ;;
-    *) die "usage: ./dev quick prepare|faults|mounts|controls|seeds|stored|manual|changed" ;;
+    *) die "usage: ./dev quick prepare|faults|mounts|controls|seeds|stored|surface|changed" ;;
   esac
 }
