@@ -60,8 +60,9 @@ int run_fault(std::string_view name) {
 int main(int argc, char** argv) {
   const std::string_view command = argc > 1 ? argv[1] : "";
   quorate::escape_standard_streams();
+  // The check for leaks would start a child, and wait for ever once the holder has killed that.
   if (command == quorate::child::kKeeperArgument)
-    return quorate::child::run_keeper({argv + 2, argv + argc});
+    std::_Exit(quorate::child::run_keeper({argv + 2, argv + argc}));
   if (command == "fault" && argc == 3) return quorate::run_fault(argv[2]);
   const bool is_helper = command == quorate::mount::kHelperCommand;
   if (!is_helper && command != "mount" && command != "run" && command != "volume")
