@@ -53,7 +53,9 @@ nanoseconds real_now() {
 
 // Returns true if the thread runs, waits for a core or waits for the disk: see proc_pid_stat(5).
 bool is_at_work(DIR* threads, const std::string& id) {
-  const int file = ::openat(dirfd(threads), (id + "/stat").c_str(), O_RDONLY | O_CLOEXEC);
+  const int directory = ::dirfd(threads);
+  if (directory < 0) return true;
+  const int file = ::openat(directory, (id + "/stat").c_str(), O_RDONLY | O_CLOEXEC);
   if (file < 0) return false;
   std::array<char, 64> start{};
   const ssize_t size = ::read(file, start.data(), start.size());
