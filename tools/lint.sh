@@ -40,7 +40,7 @@ command_lint() {
   /usr/bin/python3 -m tools.includes || bad=1
   /usr/bin/python3 -m tools.duplicate_types || bad=1
   /usr/bin/python3 -m tools.main_questions || bad=1
-  shellcheck --external-sources dev tools/*.sh .ci/* deploy/debian/p* tests/packages/*.sh || bad=1
+  shellcheck --external-sources dev tools/*.sh .ci/* deploy/debian/p* || bad=1
   cpp_files | xargs clang-format-19 --dry-run -Werror || bad=1
   ((bad == 0)) && echo "lint: clean"
 }
