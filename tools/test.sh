@@ -181,6 +181,7 @@ run_tests() {
   local preset=$1 group patient=() urgent=() computing=() results=()
   prepare "$@"
   shift
+  # All tests of a directory include its simulator.
   for group in mount volume; do
     if [[ $preset-$suite == release-all && " $* " == *" $group "* && " $* " != *" ${group}_sim "* ]]; then set -- "$@" "${group}_sim"; fi
   done
