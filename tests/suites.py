@@ -2,9 +2,9 @@
 
 | --suite | has |
 |---|---|
-| usual | what usual.toml names, except on PostgreSQL: `./dev test` |
+| usual | what usual.toml names, without NEEDS_INSTALLING: `./dev test` |
 | long | everything else: `./dev test long` |
-| a part of quick.toml | what it names of the long suite, except on PostgreSQL: `./dev quick PART` |
+| a part of quick.toml | what it names of the long suite, likewise: `./dev quick PART` |
 | changed | the rest of the long suite, beginning with the files nearest to --changed-paths, for --budget-s |
 """
 
@@ -19,6 +19,8 @@ TESTS = Path(__file__).resolve().parent
 USUAL = tomllib.loads((TESTS / "usual.toml").read_text())
 # The first list that names a test has it.
 LISTS = {"usual": USUAL} | tomllib.loads((TESTS / "quick.toml").read_text())
+# The names of cases that use PostgreSQL, or a build of SQLite that only the long suite installs.
+NEEDS_INSTALLING = re.compile("postgres|apsw-|better-sqlite3|modernc|ncruces")
 DEADLINE = pytest.StashKey[float]()
 
 
@@ -26,8 +28,8 @@ def list_of(file: Path, case: str) -> str | None:
     path = file.resolve().relative_to(TESTS).as_posix()
     names = {path.partition("/")[0], path, f"{path}::{case.partition('[')[0]}"}
     for name, chosen in LISTS.items():
-        if names & set(chosen["tests"]) and not names & set(chosen.get("except", ())) and "postgres" not in case:
-            return name
+        if names & set(chosen["tests"]) and not names & set(chosen.get("except", ())):
+            return None if name != "full_only" and NEEDS_INSTALLING.search(case) else name
     return None
 
 
