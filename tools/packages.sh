@@ -24,6 +24,7 @@ readonly BUILD_PACKAGES=(
 readonly TEST_PACKAGES=(
   python3 python3-jsonschema python3-prometheus-client python3-pytest python3-pytest-timeout python3-pytest-xdist
   python3-requests python3-yaml python3-cryptography sqlite3 curl git openssl ca-certificates unicode-data iso-codes fuse3
+  xz-utils
 )
 
 as_root() {
