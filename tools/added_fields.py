@@ -87,7 +87,8 @@ def table_text() -> str:
         former = released_document(release)
         trees = {route: added(former, old, today, responses[route]) for route, old in former.responses().items()}
         lines = [f'    "{route}": {json.dumps(tree)}' for route, tree in trees.items() if tree]
-        parts.append(f'  "{version}": {{\n' + ",\n".join(lines) + "\n  }")
+        if lines:
+            parts.append(f'  "{version}": {{\n' + ",\n".join(lines) + "\n  }")
     return "{\n" + ",\n".join(parts) + "\n}\n"
 
 
