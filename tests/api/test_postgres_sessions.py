@@ -88,4 +88,6 @@ def test_locks_end_with_their_request(two):  # noqa: F811
         for _ in range(5):
             response = send(lock)
             assert response.status_code == status, response.text
+        holders = psql(locks.replace("count(*)", "pid")).split()
         assert wait_until(lambda: psql(locks) == "0\n", 30), f"a session still holds the lock of: {lock}"
+        assert set(holders) <= set(psql("SELECT pid FROM pg_stat_activity").split()), "it ended only with its session"
