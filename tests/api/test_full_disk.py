@@ -151,8 +151,9 @@ def test_when_somebody_else_has_filled_the_disk_rows_can_be_deleted_and_all_is_w
     assert own.rows("SELECT n FROM counter") == [[1]]
 
 
-def test_a_write_waits_for_a_shortage_that_has_just_begun(own, small_disk):
-    """Nodes that copy rows out of their logs cause one too."""
+@pytest.mark.parametrize("attempt", range(8))
+def test_a_write_waits_for_a_shortage_that_has_just_begun(own, small_disk, attempt):
+    """Nodes that copy rows out of their logs cause one too. An attempt proves nothing if a sweep precedes its write."""
     own.wait_caught_up()
     filler = small_disk / "filler"
     with concurrent.futures.ThreadPoolExecutor(1) as client:
