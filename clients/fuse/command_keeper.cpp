@@ -66,8 +66,9 @@ class CommandKeeper {
   using Report = KeeperReport::Kind;
 
   // A paused holder reads nothing, and must not block the keeper.
-  static void report(Report kind, int number = 0) {
-    send_message(kKeeperSocket, KeeperReport{.kind = kind, .number = number}, MSG_DONTWAIT);
+  static void report(Report kind, int number = 0, std::size_t leftovers = 0) {
+    const KeeperReport message{.kind = kind, .number = number, .leftovers = leftovers};
+    send_message(kKeeperSocket, message, MSG_DONTWAIT);
   }
 
   // Applies the renewals, and returns the other orders, or nullopt if the holder is gone.
@@ -80,6 +81,7 @@ class CommandKeeper {
       if (order.kind == KeeperOrder::Kind::renew) {
         lease_end_ = order.lease_end;
         freezes_ = order.freezes;
+        stop_ = order.stop;
       } else {
         signals.push_back(order);
       }
@@ -158,8 +160,13 @@ class CommandKeeper {
     return has_terminal(from) && ::tcsetpgrp(terminal_.descriptor(), to) == 0;
   }
 
-  void deliver(const KeeperOrder& order) const {
+  static bool is_stop_request(int signal) { return signal == SIGTERM || signal == SIGINT; }
+
+  void deliver(const KeeperOrder& order) {
     using Order = KeeperOrder::Kind;
+    // Its id may belong to another process by now.
+    if (exit_code_) return;
+    if (is_stop_request(order.signal)) leftovers_end_ = since_boot() + stop_.time;
     if (order.signal == SIGCONT) {
       if (is_interactive()) move_terminal(holder_group_, command_);
       ::kill(-command_, SIGCONT);
@@ -170,12 +177,19 @@ class CommandKeeper {
     }
   }
 
-  // Reaps orphans. Returns false once the command has ended.
+  // Reaps orphans. Returns false once the command has ended, and its descendants have had their
+  // time.
   bool follow_children() {
     for (int status = 0;;) {
       const pid_t process = ::waitpid(-1, &status, WNOHANG | WUNTRACED | WCONTINUED);
-      if (process <= 0) return true;
-      if (process != command_) continue;
+      if (process <= 0) {
+        if (!exit_code_ || (process == 0 && has_signalled_leftovers_ && has_time_left()))
+          return true;
+        report(Report::exited, *exit_code_,
+               process == 0 ? living_descendants_of(::getpid()).size() : 0);
+        return false;
+      }
+      if (exit_code_ || process != command_) continue;
       if (WIFSTOPPED(status)) {
         if (!freezer_.is_frozen()) follow_stop(WSTOPSIG(status));
       } else if (WIFCONTINUED(status)) {
@@ -183,12 +197,23 @@ class CommandKeeper {
         report(Report::continued);
         wake_holder();
       } else {
-        report(Report::exited,
-               WIFEXITED(status) ? WEXITSTATUS(status) : kFirstSignalCode + WTERMSIG(status));
-        return false;
+        follow_end(status);
       }
     }
   }
+
+  void follow_end(int status) {
+    exit_code_ = WIFEXITED(status) ? WEXITSTATUS(status) : kFirstSignalCode + WTERMSIG(status);
+    // Ctrl-C and `kill` reach the command without us.
+    if (WIFSIGNALED(status) && is_stop_request(WTERMSIG(status)) && !leftovers_end_)
+      leftovers_end_ = since_boot() + stop_.time;
+    if (!has_time_left()) return;
+    wake_holder();
+    for (const pid_t process : living_descendants_of(::getpid()))
+      has_signalled_leftovers_ |= ::kill(process, stop_.signal) == 0;
+  }
+
+  bool has_time_left() const { return leftovers_end_ && since_boot() < *leftovers_end_; }
 
   void follow_stop(int signal) {
     const bool wants_terminal = terminal_.is_open() && (signal == SIGTTIN || signal == SIGTTOU);
@@ -209,7 +234,8 @@ class CommandKeeper {
   }
 
   void end_all() {
-    ::kill(-command_, SIGKILL);
+    // After that wait, the id may be another group's.
+    if (!has_signalled_leftovers_) ::kill(-command_, SIGKILL);
     const std::vector<pid_t> survivors = kill_descendants(::getpid());
     close_device();
     move_terminal(command_, holder_group_);
@@ -246,6 +272,11 @@ class CommandKeeper {
   // Also the id of its process group.
   pid_t command_ = 0;
   bool is_stopped_ = false;
+  StopPolicy stop_;
+  // Set by a request to stop.
+  std::optional<std::chrono::milliseconds> leftovers_end_;
+  std::optional<int> exit_code_;
+  bool has_signalled_leftovers_ = false;
 };
 
 }  // namespace

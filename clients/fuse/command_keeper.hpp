@@ -1,7 +1,8 @@
 // The keeper is the process between the holder of a lease and its command. It adopts the command's
 // orphans, delivers signals, and lends it the terminal. It kills all descendants when the command,
 // the holder or the lease ends, so that happens also if the holder is killed or paused. If the
-// holder asks for it, the end of the lease only freezes them.
+// holder asks for it, the end of the lease only freezes them, and a request to stop leaves them
+// some time (stop_policy.hpp).
 #pragma once
 
 #include <string>

@@ -6,6 +6,9 @@
 #include <cerrno>
 #include <chrono>
 #include <csignal>
+#include <cstddef>
+
+#include "clients/fuse/stop_policy.hpp"
 
 namespace quorate::child {
 
@@ -22,8 +25,9 @@ struct KeeperOrder {
   sigval value = {};
   // For renew, by since_boot().
   std::chrono::milliseconds lease_end = {};
-  // For renew: see CommandOptions.
+  // Both for renew: see CommandOptions.
   bool freezes = false;
+  StopPolicy stop = {};
 };
 
 struct KeeperReport {
@@ -40,6 +44,8 @@ struct KeeperReport {
   Kind kind = Kind::continued;
   // The errno, the exit code, or the signal that stopped the command.
   int number = 0;
+  // For exited: the descendants that still run, and are killed.
+  std::size_t leftovers = 0;
 };
 
 // Safe in a signal handler. Failures are ignored: each side notices when the other is gone.

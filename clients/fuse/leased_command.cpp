@@ -5,7 +5,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <array>
 #include <cstdlib>
 #include <system_error>
@@ -87,9 +86,9 @@ void LeasedCommand::renew() const {
   if (!options_.lease_left) return;
   // The clock is read first, so that a pause in between cannot extend the lease.
   const std::chrono::milliseconds now = since_boot();
-  send_message(socket_,
-               KeeperOrder{.lease_end = now + options_.lease_left(), .freezes = options_.freezes},
-               MSG_DONTWAIT);
+  const KeeperOrder renewal{
+      .lease_end = now + options_.lease_left(), .freezes = options_.freezes, .stop = options_.stop};
+  send_message(socket_, renewal, MSG_DONTWAIT);
 }
 
 Result<std::optional<int>> LeasedCommand::poll() {
@@ -104,6 +103,7 @@ Result<std::optional<int>> LeasedCommand::poll() {
       ::waitid(P_PID, static_cast<id_t>(keeper_), &end, WEXITED | WNOWAIT);
       return fail(ErrorCode::io_error, "The command's keeper has ended, so the command is killed.");
     }
+    leftovers_ = last.leftovers;
     if (last.kind == Kind::exited) return last.number;
     if (last.kind == Kind::cannot_run) return cannot_run(last.number);
     if (last.kind == Kind::cannot_freeze) {
@@ -151,11 +151,7 @@ bool LeasedCommand::is_gone() const {
   siginfo_t end{};
   ::waitid(P_PID, static_cast<id_t>(keeper_), &end, WEXITED | WNOHANG | WNOWAIT);
   // The keeper gives up on processes that an outage holds, and this one inherits them.
-  return end.si_pid != 0 &&
-         std::ranges::all_of(descendants_of(::getpid(), unrelated_), [](pid_t process) {
-           return std::ranges::all_of(threads_of(process),
-                                      [](ThreadState thread) { return thread.state == 'Z'; });
-         });
+  return end.si_pid != 0 && living_descendants_of(::getpid(), unrelated_).empty();
 }
 
 void LeasedCommand::reap_others() const {

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "clients/fuse/signal_relay.hpp"
+#include "clients/fuse/stop_policy.hpp"
 #include "core/util/error.hpp"
 
 namespace quorate::child {
@@ -28,6 +29,8 @@ struct CommandOptions {
   std::function<std::chrono::milliseconds()> lease_left = {};
   // The end of the lease does not kill the command, but freezes it until a renewal.
   bool freezes = false;
+  // It requires a lease.
+  StopPolicy stop = {};
   // The keeper holds it open until it has killed all. So if this process dies, no request that it
   // was holding returns to a living process.
   int fuse_device = -1;
@@ -52,6 +55,8 @@ class LeasedCommand {
   // stopped the command. Returns the exit code as a shell would, or nullopt if the command has not
   // ended. Errors: it cannot be run, the lease has ended, or the keeper was killed.
   Result<std::optional<int>> poll();
+  // After poll() has returned an exit code: how many descendants were still running then.
+  std::size_t leftovers() const { return leftovers_; }
   // Sends SIGTERM to the command alone.
   void terminate() const;
   // Sends SIGKILL to the command and all its descendants. Does not wait.
@@ -72,6 +77,7 @@ class LeasedCommand {
   CommandOptions options_;
   pid_t keeper_ = 0;
   int socket_ = -1;
+  std::size_t leftovers_ = 0;
   // Our descendants from before the command.
   std::set<pid_t> unrelated_;
 };

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <csignal>
 #include <filesystem>
@@ -63,6 +64,15 @@ std::vector<pid_t> descendants_of(pid_t root, const std::set<pid_t>& spared) {
     }
   }
   found.erase(found.begin());
+  return found;
+}
+
+std::vector<pid_t> living_descendants_of(pid_t root, const std::set<pid_t>& spared) {
+  std::vector<pid_t> found = descendants_of(root, spared);
+  std::erase_if(found, [](pid_t process) {
+    return std::ranges::all_of(threads_of(process),
+                               [](ThreadState thread) { return thread.state == 'Z'; });
+  });
   return found;
 }
 

@@ -24,6 +24,9 @@ std::vector<ThreadState> threads_of(pid_t process);
 // belongs to another PID namespace.
 std::vector<pid_t> descendants_of(pid_t root, const std::set<pid_t>& spared = {});
 
+// The same without those that have ended, and only wait for their parents.
+std::vector<pid_t> living_descendants_of(pid_t root, const std::set<pid_t>& spared = {});
+
 // Sends SIGKILL to them, and to those that they start meanwhile. Does not wait: a process in a FUSE
 // request ends only with that request, but runs no more code. Returns those that this user may not
 // kill.

@@ -11,6 +11,9 @@
 
 namespace quorate::volume {
 
+// From the request to end until the kill.
+inline constexpr std::chrono::seconds kMaxTerminationTime{30};
+
 class HostedApplication {
  public:
   virtual ~HostedApplication() = default;

@@ -81,6 +81,7 @@ Result<void> LocalApplication::start(VolumeTree& tree, Shipper& shipper, Respons
                          .open_files = open_files_,
                          .lease_left = [time_left] { return time_left() - child::kFreezeTime; },
                          .freezes = true,
+                         .stop = {.time = kMaxTerminationTime},
                          .fuse_device = mount_.device(),
                          .directory = options_.working_directory});
 }
@@ -90,9 +91,20 @@ Result<std::optional<int>> LocalApplication::poll() {
     if (is_terminated_ || signals_.is_stop_requested() || mount_.has_ended()) return EXIT_SUCCESS;
     return std::nullopt;
   }
-  if (!mount_.has_ended()) return command_.poll();
-  spdlog::error("{} was unmounted, so the command is killed.", options_.directory.string());
-  return EXIT_FAILURE;
+  if (mount_.has_ended()) {
+    spdlog::error("{} was unmounted, so the command is killed.", options_.directory.string());
+    return EXIT_FAILURE;
+  }
+  Result<std::optional<int>> code = command_.poll();
+  if (code && code->has_value() && command_.leftovers() > 0) {
+    spdlog::warn(
+        "The command has exited with {}, so the processes that it has left are killed: {}.{}",
+        **code, command_.leftovers(),
+        is_terminated_ || signals_.has_relayed_stop()
+            ? ""
+            : " If it becomes a daemon, give it its option to stay in the foreground.");
+  }
+  return code;
 }
 
 void LocalApplication::note_commit() {

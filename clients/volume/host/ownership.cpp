@@ -12,8 +12,6 @@ namespace {
 
 constexpr mount::Millis kSupervisionPause{20};
 constexpr mount::Millis kTransitionPause{5};
-// From SIGTERM to SIGKILL in a move.
-constexpr std::chrono::seconds kMaxTerminationTime{30};
 // For each step of an orderly end.
 constexpr std::chrono::seconds kMaxFlushTime{30};
 // A frozen command cannot answer a request to stop.

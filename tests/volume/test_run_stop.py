@@ -1,0 +1,55 @@
+"""How the command and its descendants end."""
+
+import os
+import shlex
+import signal
+
+import pytest
+from hosted import python_command, wait_command
+from volumes import is_alive, quorate
+
+# It keeps its data in memory, and takes a while to save them.
+SAVER = python_command("""
+signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM])
+print(f"running as {os.getpid()}.")
+signal.sigwait([signal.SIGTERM])
+time.sleep(0.3)
+with open("saved", "a") as file:
+    file.write("data")
+""")
+SCRIPTS = {
+    "without exec": "{}; echo unreachable",
+    "in the background": "{} & wait",
+    "in a session of its own": "setsid {} & wait",
+    "below another script": "({}; true); true",
+    "with a trap": "trap 'exit 0' TERM; {} & wait",
+}
+
+
+def behind_script(form="without exec", command=SAVER):
+    return ["sh", "-c", SCRIPTS[form].format(shlex.join(command))]
+
+
+@pytest.mark.parametrize("form", SCRIPTS)
+def test_a_move_lets_the_descendants_of_a_script_end_in_order(cluster, name, host, standby, form):
+    first = host(command=behind_script(form))
+    wait_command(first)
+    second = standby()
+    quorate(cluster, "volume", "move", name)
+    assert second.wait_owner().shell("cat saved") == "data" and "killed" not in first.log()
+
+
+@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT])
+def test_a_stop_lets_the_descendants_of_a_script_end_in_order(host, number):
+    first = host(command=behind_script("in the background"))
+    wait_command(first)
+    first.process.send_signal(number)
+    assert first.wait_ended() == 128 + number
+    assert host().shell("cat saved") == "data"
+
+
+def test_the_log_says_why_a_daemon_is_killed(host):
+    owner = host(command=["sh", "-c", "setsid sleep 1000 & echo running as $!."], waits=False)
+    daemon = wait_command(owner)
+    assert owner.wait_ended() == os.EX_OK and not is_alive(daemon)
+    assert "the processes that it has left are killed: 1. If it becomes a daemon" in owner.log()
