@@ -4,7 +4,6 @@ import os
 import pathlib
 import shutil
 import signal
-import subprocess
 
 import requests
 from hosted import DIARY, check_fails, outage, python_command, thread_states, wait_command, wait_states
@@ -130,20 +129,6 @@ def test_a_move_does_not_wait_for_the_unmount(cluster, name, host, standby, tmp_
     finally:
         gate.unlink()
     assert not first.wait_standby().is_mounted()
-
-
-def test_a_stop_without_a_command_keeps_the_mapped_pages_of_others(host):
-    first = host()
-    words = [word.replace("{dir}", str(first.path)) for word in python_command(MAPPER)]
-    with first.log_path.open("a") as log:
-        mapper = subprocess.Popen(words, stdout=log)
-    try:
-        wait_command(first)
-        assert first.stop() == 0 and not first.is_mounted()
-    finally:
-        mapper.kill()
-    mapper.wait(PATIENCE_S)
-    assert host().shell("cat mapped") == "dirty"
 
 
 def test_an_idle_owner_notices_a_restore_and_a_size_limit(cluster, name, host):

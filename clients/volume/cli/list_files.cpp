@@ -6,8 +6,8 @@
 #include <iostream>
 
 #include "clients/volume/cli/volume_call.hpp"
-#include "clients/volume/copy/escaped_name.hpp"
 #include "clients/volume/copy/patient_link.hpp"
+#include "clients/volume/tree/escaped_name.hpp"
 
 namespace quorate::volume {
 namespace {

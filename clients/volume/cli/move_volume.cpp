@@ -4,8 +4,8 @@
 
 #include "clients/volume/cli/running_owner.hpp"
 #include "clients/volume/cli/volume_call.hpp"
-#include "clients/volume/copy/escaped_name.hpp"
 #include "clients/volume/copy/patient_link.hpp"
+#include "clients/volume/tree/escaped_name.hpp"
 #include "core/cluster/database_info.hpp"
 
 namespace quorate::volume {

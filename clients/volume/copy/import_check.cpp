@@ -4,7 +4,7 @@
 #include <optional>
 
 #include "clients/volume/copy/copy_progress.hpp"
-#include "clients/volume/copy/escaped_name.hpp"
+#include "clients/volume/tree/escaped_name.hpp"
 #include "clients/volume/tree/wal_index_name.hpp"
 #include "core/storage/file.hpp"
 

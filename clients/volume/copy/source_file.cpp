@@ -8,8 +8,8 @@
 #include <cerrno>
 #include <ranges>
 
-#include "clients/volume/copy/escaped_name.hpp"
 #include "clients/volume/copy/mode_without_acl.hpp"
+#include "clients/volume/tree/escaped_name.hpp"
 #include "core/storage/file.hpp"
 
 namespace quorate::volume {

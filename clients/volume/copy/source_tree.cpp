@@ -9,8 +9,8 @@
 #include <csignal>
 #include <map>
 
-#include "clients/volume/copy/escaped_name.hpp"
 #include "clients/volume/copy/originals.hpp"
+#include "clients/volume/tree/escaped_name.hpp"
 #include "clients/volume/tree/tree_calls.hpp"
 #include "core/storage/file.hpp"
 #include "core/util/whole_number.hpp"

@@ -4,8 +4,8 @@
 #include <ranges>
 
 #include "clients/volume/copy/copy_progress.hpp"
-#include "clients/volume/copy/escaped_name.hpp"
 #include "clients/volume/copy/tree_listing.hpp"
+#include "clients/volume/tree/escaped_name.hpp"
 #include "core/storage/file.hpp"
 
 namespace quorate::volume {

@@ -8,8 +8,8 @@
 #include <set>
 
 #include "clients/cpp/whole_write.hpp"
-#include "clients/volume/copy/escaped_name.hpp"
 #include "clients/volume/copy/tree_listing.hpp"
+#include "clients/volume/tree/escaped_name.hpp"
 
 namespace quorate::volume {
 namespace {

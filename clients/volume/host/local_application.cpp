@@ -41,8 +41,7 @@ Result<void> inherit_access(VolumeTree& tree, const std::filesystem::path& direc
 }  // namespace
 
 bool LocalApplication::poll_stop_request() {
-  // Writing back waits for a child of its own.
-  if (!is_writing_back_) command_.reap_others();
+  command_.reap_others();
   if (mount::Clock::now() >= next_report_) {
     manager_.report_status(status_);
     next_report_ = mount::Clock::now() + kWatchdogPause;
@@ -75,6 +74,7 @@ Result<void> LocalApplication::start(VolumeTree& tree, Shipper& shipper, Respons
   calls_.emplace(tree, shipper, options_.calls_wait);
   if (auto mounted = mount_.start(options_.directory, *calls_); !mounted) return mounted;
   is_mounted_ = true;
+  if (auto started = mappings_.emplace(*calls_).start(options_.directory); !started) return started;
   announce("Mounted on " + options_.directory.string());
   if (options_.command.empty()) return {};
   return command_.start({.words = options_.command,
@@ -87,6 +87,9 @@ Result<void> LocalApplication::start(VolumeTree& tree, Shipper& shipper, Respons
 }
 
 Result<std::optional<int>> LocalApplication::poll() {
+  if (mappings_) {
+    if (auto tended = mappings_->tend(); !tended) return fail(tended);
+  }
   if (!command_.is_started()) {
     if (is_terminated_ || signals_.is_stop_requested() || mount_.has_ended()) return EXIT_SUCCESS;
     return std::nullopt;
@@ -118,9 +121,8 @@ void LocalApplication::terminate() {
 }
 
 Result<void> LocalApplication::write_back() {
-  is_writing_back_ = true;
-  if (!is_mounted_ || mount_.has_ended() || mount_.flush(kMaxWriteBackTime)) return {};
-  return fail(ErrorCode::io_error, "The kernel has not written back the files that are mapped.");
+  if (!mappings_ || mount_.has_ended()) return {};
+  return mappings_->finish(mount::Clock::now() + kMaxWriteBackTime);
 }
 
 bool LocalApplication::has_responses() {

@@ -7,6 +7,7 @@
 #include "clients/fuse/leased_command.hpp"
 #include "clients/volume/host/host_options.hpp"
 #include "clients/volume/host/hosted_application.hpp"
+#include "clients/volume/kernel/mapping_writer.hpp"
 #include "clients/volume/kernel/volume_mount.hpp"
 #include "common/process/service_manager.hpp"
 #include "core/util/checked_mutex.hpp"
@@ -47,13 +48,13 @@ class LocalApplication final : public HostedApplication {
   child::LeasedCommand command_{signals_};
   std::optional<VolumeCalls> calls_;
   VolumeMount mount_;
+  std::optional<MappingWriter> mappings_;
   Mutex relay_mutex_;
   std::unique_ptr<ResponseRelay> relay_ GUARDED_BY(relay_mutex_);
   std::string status_ = "Starting.";
   SteadyTime next_report_;
   bool is_mounted_ = false;
   bool is_terminated_ = false;
-  std::atomic<bool> is_writing_back_ = false;
 };
 
 }  // namespace quorate::volume

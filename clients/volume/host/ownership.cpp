@@ -100,15 +100,20 @@ Result<void> Ownership::flush() {
   application.kill();
   if (!obeys(VolumeRule::ship_before_release)) return {};
   if (auto gone = wait_until(deadline(), [&] { return application.is_gone(); }); !gone) return gone;
-  if (auto written = run_beside(deadline(), [&] { return application.write_back(); }); !written)
-    return written;
+  // One file's failure must not keep the others from being committed.
+  Result<void> written;
+  const auto write_back = [&] {
+    written = application.write_back();
+    return Result<void>();
+  };
+  if (auto waited = run_beside(deadline(), write_back); !waited) return waited;
   const std::uint64_t ticket = shipper_->request_all();
   if (auto sent = wait_until(deadline(), [&] { return shipper_->wait_for(ticket, {}); }); !sent)
     return sent;
   // A client that is too slow gets a reset.
   [[maybe_unused]] const Result<void> drained =
       wait_until(mount::Clock::now() + kMaxDrainTime, [&] { return !application.has_responses(); });
-  return {};
+  return written;
 }
 
 // In this order, neither a failed call nor the end of a connection reaches anybody.

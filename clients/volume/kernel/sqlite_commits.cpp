@@ -116,6 +116,15 @@ bool SqliteCommits::is_in_use(InodeId inode) {
   return file && file->reading_uses > 0;
 }
 
+std::vector<InodeId> SqliteCommits::files_in_use() {
+  std::vector<InodeId> found;
+  const MutexLock lock(mutex_);
+  for (const auto& [inode, file] : files_) {
+    if (file.watched->reading_uses > 0) found.push_back(inode);
+  }
+  return found;
+}
+
 JournalStage SqliteCommits::stage_of(InodeId inode) {
   const std::shared_ptr<WatchedFile> journal = find_journal(inode);
   if (!journal) return JournalStage::none;

@@ -6,6 +6,7 @@
 
 #include <map>
 #include <memory>
+#include <vector>
 
 #include "clients/volume/kernel/page_versions.hpp"
 #include "clients/volume/kernel/wal_file.hpp"
@@ -43,6 +44,7 @@ class SqliteCommits {
   void note_change(InodeId inode);
   // Whether it is open for reading and writing.
   bool is_in_use(InodeId inode);
+  std::vector<InodeId> files_in_use() EXCLUDES(mutex_);
   // Returns `none` unless it is a journal that SQLite is writing, or a database whose transaction
   // will commit by such a journal. An fsync of those only orders writes, and the cluster gets all
   // in their order anyway.

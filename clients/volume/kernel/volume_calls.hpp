@@ -44,6 +44,8 @@ class VolumeCalls {
   OrErrno<std::size_t> write(FileHandle& file, std::uint64_t offset, std::string_view bytes);
   // For pages of a shared mapping, at any time. It does not wait: msync() ends with a sync().
   OrErrno<std::size_t> write_back(FileHandle& file, std::uint64_t offset, std::string_view bytes);
+  // Returns the files that may have such a mapping. Does not use the tree.
+  std::vector<InodeId> mappable_files() { return sqlite_.files_in_use(); }
   OrErrno<void> allocate(FileHandle& file, int mode, std::uint64_t offset, std::uint64_t size);
   OrErrno<std::uint64_t> seek(InodeId inode, std::uint64_t offset, int whence);
   // `thread` is the caller's id, or 0 if that is unknown.

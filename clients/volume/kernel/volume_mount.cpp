@@ -1,15 +1,11 @@
 #include "clients/volume/kernel/volume_mount.hpp"
 
-#include <sys/wait.h>
-
-#include <csignal>
 #include <utility>
 
 #include "clients/fuse/mount_point.hpp"
 #include "clients/volume/kernel/kernel_features.hpp"
 #include "clients/volume/kernel/kernel_requests.hpp"
 #include "core/storage/file.hpp"
-#include "core/util/waiting.hpp"
 
 namespace quorate::volume {
 namespace {
@@ -58,23 +54,6 @@ Result<void> VolumeMount::start(const std::filesystem::path& directory, VolumeCa
   choose_transport(*session);
   session_.serve();
   return {};
-}
-
-// A process that waits for its own file system could not be killed, so a child does. Other threads
-// are running, so that child only makes system calls.
-bool VolumeMount::flush(std::chrono::milliseconds limit) const {
-  const pid_t process = ::fork();
-  if (process < 0) return false;
-  if (process == 0) {
-    ::closefrom(STDIN_FILENO);
-    const int top = ::open(session_.directory().c_str(), O_RDONLY | O_DIRECTORY);
-    ::_exit(top >= 0 && ::syncfs(top) == 0 ? EXIT_SUCCESS : EXIT_FAILURE);
-  }
-  int status = -1;
-  const auto has_exited = [&] { return ::waitpid(process, &status, WNOHANG) != 0; };
-  if (!poll_until(SteadyTime::clock::now() + limit, std::chrono::milliseconds(1), has_exited))
-    ::kill(process, SIGKILL);
-  return status == 0;
 }
 
 }  // namespace quorate::volume

@@ -7,7 +7,6 @@
 // Threads: one at a time.
 #pragma once
 
-#include <chrono>
 #include <filesystem>
 
 #include "clients/fuse/fuse_session.hpp"
@@ -27,9 +26,6 @@ class VolumeMount {
   int device() const { return session_.device(); }
   // Whether somebody else has unmounted it.
   bool has_ended() const { return session_.has_ended(); }
-  // Has the kernel write changed pages of shared mappings to the tree, as it does by itself when a
-  // process ends. Returns false if that fails or takes longer.
-  bool flush(std::chrono::milliseconds limit) const;
   // Uncovers the directory. Files that are open keep working.
   void unmount() { session_.unmount(); }
 

@@ -1,4 +1,4 @@
-#include "clients/volume/copy/escaped_name.hpp"
+#include "clients/volume/tree/escaped_name.hpp"
 
 #include <fmt/format.h>
 
