@@ -76,8 +76,10 @@ enum class VolumeRule : std::uint8_t {
 
   // The command starts after a linearizable catch-up that follows the takeover,
   catch_up_first,
-  // and after the checksums of each WAL are mended up to its last commit frame.
+  // after the checksums of each WAL are mended up to its last commit frame,
   mend_wal,
+  // and after the journals of an unfinished transaction no longer depend on their super-journal.
+  settle_super_journals,
   // The command is frozen before the lease ends,
   freeze_in_time,
   // and continues only after a commit has shown that no takeover is under way.

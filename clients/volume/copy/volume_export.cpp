@@ -5,7 +5,7 @@
 #include "clients/volume/copy/originals.hpp"
 #include "clients/volume/copy/private_copy.hpp"
 #include "clients/volume/copy/tree_saving.hpp"
-#include "clients/volume/kernel/wal_mending.hpp"
+#include "clients/volume/kernel/sqlite_recovery.hpp"
 #include "core/util/random_number.hpp"
 
 namespace quorate::volume {
@@ -23,7 +23,7 @@ Result<VolumeState> fill_export(PatientLink& link, PathChoice& paths, const File
   PrivateCopy copy(link, paths);
   Result<VolumeState> state = copy.fetch(*cache);
   if (!state) return state;
-  if (auto mended = mend_wals(copy.tree()); !mended) return fail(mended);
+  if (auto mended = prepare_sqlite_recovery(copy.tree()); !mended) return fail(mended);
   const OrErrno<struct stat> root = copy.tree().status(kRootInode);
   if (!root) return fail(ErrorCode::corrupt, "The volume has no top directory.");
   CopyProgress progress("export", state->files, state->bytes);

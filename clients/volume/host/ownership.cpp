@@ -5,7 +5,7 @@
 #include <thread>
 #include <utility>
 
-#include "clients/volume/kernel/wal_mending.hpp"
+#include "clients/volume/kernel/sqlite_recovery.hpp"
 
 namespace quorate::volume {
 namespace {
@@ -52,7 +52,7 @@ Result<OwnershipEnd> Ownership::run() {
 }
 
 Result<OwnershipEnd> Ownership::serve() {
-  const auto mend = [this] { return mend_wals(*tree_); };
+  const auto mend = [this] { return prepare_sqlite_recovery(*tree_); };
   if (auto mended = run_beside(SteadyTime::max(), mend); !mended) return fail(mended);
   if (auto valid = wait_until(SteadyTime::max(), [this] { return permit_.is_valid(); }); !valid)
     return fail(valid);

@@ -5,6 +5,7 @@
 #include <tuple>
 
 #include "clients/volume/kernel/rollback_journal.hpp"
+#include "clients/volume/kernel/super_journals.hpp"
 #include "core/volumes/volume_rules.hpp"
 #include "engines/sqlite/pages/page_layout.hpp"
 
@@ -59,6 +60,10 @@ OrErrno<SqliteCommits::Written> SqliteCommits::write(const Use& use, std::uint64
                                                      std::string_view bytes) {
   if (use.file == nullptr) return std::unexpected(EBADF);
   WatchedFile& file = *use.file;
+  if (bytes.ends_with(kRollbackMagic) && find_journal(file.inode).get() == &file) {
+    if (auto marked = mark_journal(tree_, file.inode, offset, bytes, files_in_use()); !marked)
+      return std::unexpected(marked.error());
+  }
   MutexLock lock(file.mutex);
   const OrErrno<std::string> former = header_of(file);
   if (!former) return std::unexpected(former.error());

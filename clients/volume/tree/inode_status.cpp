@@ -64,8 +64,9 @@ OrObstacle<std::string> InodeStatus::attribute(const std::string& name) const {
 
 std::string InodeStatus::attribute_names() const {
   std::string names;
-  for (const auto& [name, value] : tree_.inodes().attributes(inode_.id))
-    names.append(name).push_back('\0');
+  for (const auto& [name, value] : tree_.inodes().attributes(inode_.id)) {
+    if (!name.starts_with(kOwnAttributePrefix)) names.append(name).push_back('\0');
+  }
   return names;
 }
 

@@ -77,6 +77,14 @@ void InodeTable::set_attributes(InodeId id, const Attributes& attributes) {
   set_rare_field(attributes_, id, attributes);
 }
 
+std::vector<InodeId> InodeTable::with_attribute(const std::string& name) const {
+  std::vector<InodeId> files;
+  for (const auto& [id, attributes] : attributes_) {
+    if (attributes.contains(name) && inodes_.at(id).names > 0) files.push_back(id);
+  }
+  return files;
+}
+
 std::uint64_t InodeTable::wal_commit_end(InodeId id) const {
   return rare_field(wal_commit_ends_, id);
 }

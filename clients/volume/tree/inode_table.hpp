@@ -50,6 +50,7 @@ class InodeTable {
   std::string target(InodeId id) const;
   Attributes attributes(InodeId id) const;
   void set_attributes(InodeId id, const Attributes& attributes);
+  std::vector<InodeId> with_attribute(const std::string& name) const;
   std::uint64_t wal_commit_end(InodeId id) const;
   void set_wal_commit_end(InodeId id, std::uint64_t end);
   std::vector<InodeId> named_wal_files() const;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "clients/volume/tree/super_journal_name.hpp"
 #include "clients/volume/tree/wal_index_name.hpp"
 
 namespace quorate::volume {
@@ -31,7 +32,8 @@ Locality LocalNames::locality_of(InodeId directory, std::string_view name,
     return patterns_.covers(path_of(directory, each)) &&
            (!is_moving() || patterns_.covers(path_of(directory, each, destinations_)));
   };
-  if (!is_covered(name)) return Locality::replicated;
+  // A super-journal lies beside one database, but decides for all of its transaction.
+  if (!is_covered(name) || is_super_journal_name(name)) return Locality::replicated;
   if (!name.ends_with("-wal") && !name.ends_with("-journal")) return Locality::by_path;
   // A replicated database needs these, even if it arrives after them.
   const std::string_view base = name.substr(0, name.rfind('-'));

@@ -21,6 +21,9 @@ inline constexpr std::uint64_t kMaxFiles = 2'000'000;
 // A longer write is cut short, so that it fits into a commit.
 inline constexpr std::size_t kMaxWriteBytes = 1024UL * 1024;
 
+// Of the extended attributes that a host leaves for its successor. No application sees them.
+inline constexpr std::string_view kOwnAttributePrefix = "quorate.";
+
 // The error is a positive errno.
 template <typename T>
 using OrErrno = std::expected<T, int>;

@@ -235,6 +235,11 @@ std::vector<InodeId> VolumeTree::wal_files() {
   return gate_->run_once([&](TreeParts& parts) { return parts.tree.inodes().named_wal_files(); });
 }
 
+std::vector<InodeId> VolumeTree::files_with_attribute(const std::string& name) {
+  return gate_->run_once(
+      [&](TreeParts& parts) { return parts.tree.inodes().with_attribute(name); });
+}
+
 ChangeOutbox& VolumeTree::outbox() {
   return *gate_;
 }

@@ -63,7 +63,7 @@ class VolumeTree {
   OrErrno<void> set_attribute(InodeId inode, const std::string& name, std::string_view value,
                               int flags);
   OrErrno<void> remove_attribute(InodeId inode, const std::string& name);
-  // A NUL follows each.
+  // A NUL follows each. Those that begin with kOwnAttributePrefix are left out.
   OrErrno<std::string> attribute_names(InodeId inode);
 
   // The following never wait for the cluster. find() is lookup() without the reference.
@@ -75,6 +75,8 @@ class VolumeTree {
   std::uint64_t wal_commit_end(InodeId inode);
   // Returns the named files whose wal_commit_end is not 0.
   std::vector<InodeId> wal_files();
+  // Returns the named files that have it.
+  std::vector<InodeId> files_with_attribute(const std::string& name);
 
   ChangeOutbox& outbox();
 

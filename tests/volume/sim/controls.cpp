@@ -63,6 +63,7 @@ constexpr auto kControls = std::to_array<Control>({
      11255},
     {VolumeRule::catch_up_first, "catch_up_first", "stranger", "write", 22392},
     {VolumeRule::mend_wal, "mend_wal", "killed host", "blank frame", 5749},
+    {VolumeRule::settle_super_journals, "settle_super_journals", "killed host", "journal", 16777},
     {VolumeRule::freeze_in_time, "freeze_in_time", "host cut off", "write", 2227},
     {VolumeRule::commit_before_thaw, "commit_before_thaw", "stalled takeover", "write", 48737},
     {VolumeRule::ship_before_release, "ship_before_release", "move", "write", 1102},

@@ -80,6 +80,18 @@ void write_transaction(Worker& worker, bool ends_blank) {
   worker.release(database);
 }
 
+// The next owner must find it without its last byte, so that SQLite rolls the journal back.
+void name_super_journal(Worker& worker, Worker::OpenFile& journal) {
+  const std::string path = "/elsewhere/first.db-mj0123459AB";
+  const std::string trailer = path +
+                              big_endian_words({static_cast<std::uint32_t>(path.size()), 0}) +
+                              std::string(kRollbackMagic);
+  const std::size_t offset = journal.model->bytes.size() - trailer.size();
+  journal.model->write(offset, trailer);
+  journal.model->bytes.back() = '\0';
+  worker.must([&] { return worker.calls.write(*journal.handle, offset, trailer); });
+}
+
 void commit_by_write(Worker& worker, std::string_view ending, std::string_view bytes) {
   Worker::OpenFile file = worker.open(worker.own_name(ending));
   worker.write(file, 0, bytes);
@@ -107,7 +119,7 @@ void commit_by_journal_header(Worker& worker) {
   Worker::OpenFile journal = worker.open(worker.own_name("old.db-journal"));
   worker.write(journal, 0, big_endian_words({0, 0, 0, 1, 1, 512, 512}) + noise(996));
   const bool has_super_journal = random().chance(400);
-  if (has_super_journal) worker.write(journal, 1'024 - kRollbackMagic.size(), kRollbackMagic);
+  if (has_super_journal) name_super_journal(worker, journal);
   worker.must([&] { return worker.calls.sync(journal.handle->inode); });
   worker.write(journal, 0, big_endian_words({0xd9d505f9, 0x20a163d7, 1}));
   worker.write(database, 0, noise(512));
