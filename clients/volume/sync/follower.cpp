@@ -7,6 +7,7 @@
 
 #include "clients/volume/sync/cache_comparison.hpp"
 #include "clients/volume/sync/cache_scan.hpp"
+#include "clients/volume/sync/history_watch.hpp"
 #include "clients/volume/sync/link_faults.hpp"
 #include "clients/volume/sync/replica_builder.hpp"
 #include "core/util/checked_mutex.hpp"
@@ -29,8 +30,10 @@ class CacheFollower final : public Follower {
       if (!*is_scanned) return false;
       start_over();
     }
+    history_.note_query();
     const Result<VolumeReply> reply = link_.try_query(next_query());
     if (!reply) {
+      history_.note_failure();
       if (is_final(reply.error())) return fail(reply);
       sleep_unless_stopped(stop_.get_token(), faults_.pause_after(reply.error()));
       return false;
@@ -79,21 +82,22 @@ class CacheFollower final : public Follower {
                          .removals_after = first_state_ ? first_state_->version : 0}};
   }
 
-  bool must_start_over(const VolumeState& state) const {
+  // Returns null if it can continue.
+  const char* reason_to_start_over(const VolumeState& state) {
+    const bool may_be_rewound = history_.note_reply(state);
     if (state.epoch != first_state_->epoch || state.version < position_)
-      return obeys(VolumeRule::restart_at_epoch);
+      return obeys(VolumeRule::restart_at_epoch) ? "The volume was restored." : nullptr;
     // A comparison continues, since what it fetches shortens the next one.
-    return phase_ != Phase::comparison &&
-           state.horizon > std::max(position_, first_state_->version) &&
-           obeys(VolumeRule::restart_at_horizon);
+    if (phase_ != Phase::comparison && state.horizon > std::max(position_, first_state_->version))
+      return obeys(VolumeRule::restart_at_horizon) ? "This host has missed too many changes."
+                                                   : nullptr;
+    return may_be_rewound ? "The owner has changed while this host was not following." : nullptr;
   }
 
   Result<bool> accept(const VolumeReply& reply) {
     if (!first_state_) first_state_ = reply.state;
-    if (must_start_over(reply.state)) {
-      spdlog::info("{} Comparing the cache again.", reply.state.epoch == first_state_->epoch
-                                                        ? "This host has missed too many changes."
-                                                        : "The volume was restored.");
+    if (const char* const reason = reason_to_start_over(reply.state)) {
+      spdlog::info("{} Comparing the cache again.", reason);
       start_over();
       return false;
     }
@@ -143,6 +147,7 @@ class CacheFollower final : public Follower {
   std::uint64_t position_ = 0;
   std::optional<VolumeState> first_state_;
   LinkFaults faults_;
+  HistoryWatch history_;
   std::stop_source stop_;
 
   mutable Mutex mutex_;

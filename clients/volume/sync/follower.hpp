@@ -1,6 +1,6 @@
 // Keeps a host's copy of a volume current. It trusts nothing in the cache at first: it fetches all
 // inodes and names, compares the cache by checksums, fetches what differs, and then follows the
-// changes. It starts over after a restore, or if it has missed removals.
+// changes. It starts over after a restore, or if it has missed removals or a change of the owner.
 //
 // Threads: it has none. One thread calls it, but any may call cancel() and progress().
 #pragma once
