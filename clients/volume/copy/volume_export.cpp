@@ -20,13 +20,14 @@ Result<VolumeState> fill_export(PatientLink& link, PathChoice& paths, const File
   if (::mkdir((work / "links").c_str(), S_IRWXU) != 0) return file_error("create", work);
   const File links(work / "links", O_RDONLY | O_DIRECTORY);
   if (!links.is_open()) return file_error("open", work);
-  PrivateCopy copy(link, paths);
-  Result<VolumeState> state = copy.fetch(*cache);
-  if (!state) return state;
+  const Result<std::unique_ptr<DetachedTree>> fetched = fetch_private_copy(link, paths, *cache);
+  if (!fetched) return fail(fetched);
+  DetachedTree& copy = **fetched;
+  VolumeState state = copy.tree().outbox().first_state();
   if (auto mended = prepare_sqlite_recovery(copy.tree()); !mended) return fail(mended);
   const OrErrno<struct stat> root = copy.tree().status(kRootInode);
   if (!root) return fail(ErrorCode::corrupt, "The volume has no top directory.");
-  CopyProgress progress("export", state->files, state->bytes);
+  CopyProgress progress("export", state.files, state.bytes);
   const SavingTarget target{.directory = top,
                             .links = links,
                             .paths = paths,
