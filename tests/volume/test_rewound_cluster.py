@@ -5,7 +5,15 @@ import shutil
 import signal
 
 import pytest
-from volumes import SHORT_LEASE_MS, Cluster
+import requests
+from hosted import DIARY, check_fails, outage, wait_command
+from volumes import PATIENCE_S, SHORT_LEASE_MS, Cluster, post
+
+NEWER_FILES = """
+echo newer > file; mkdir -p below/empty; echo added > below/added; chmod 640 below/added; ln below/added hard
+ln -s below/added soft; truncate -s 1M sparse; echo end >> sparse; rm gone
+"""
+LISTING = "cd {}; find . -mindepth 1 -printf '%p %y %m %n %l %T@\\n' | sort; find . -type f | sort | xargs cksum"
 
 
 @pytest.fixture
@@ -42,3 +50,86 @@ def test_a_paused_standby_keeps_nothing_that_was_discarded(cluster, host, standb
     assert second.stop() == 0
     paused.process.send_signal(signal.SIGCONT)
     assert paused.wait_owner().shell("cat file; ls | grep -c other || true") == "committed\n0\n"
+
+
+def directories_set_aside(host):
+    return list(host.cache.glob("*set-aside*"))
+
+
+def with_newer_files(cluster, name, owner):
+    """Returns a function that restores the volume to the time before them."""
+    owner.shell("echo older > file; touch gone")
+    backup = requests.get(f"{cluster.leader().url}/db/{name}/v1/backup", timeout=PATIENCE_S).content
+    owner.shell(NEWER_FILES)
+    binary = {"Content-Type": "application/octet-stream"}
+    return lambda: post(cluster, name, "/v1/restore", data=backup, headers=binary).raise_for_status()
+
+
+def test_a_running_owner_sets_its_files_aside(cluster, name, host, connect):
+    owner = host(command=DIARY)
+    wait_command(owner)
+    restore = with_newer_files(cluster, name, owner)
+    connect(owner / "app.db").run("PRAGMA journal_mode = WAL", "CREATE TABLE t AS SELECT 7")
+    owner.shell("rm app.db-shm")
+    newer = owner.shell(LISTING.format("."))
+    restore()
+    wait_command(owner, 2)
+    [aside] = directories_set_aside(owner)
+    assert owner.shell("cat file") == "older\n" and f"They are now in {aside}." in owner.log()
+    assert owner.shell(LISTING.format(aside)) == newer
+    assert connect(aside / "app.db").value("SELECT * FROM t") == 7
+
+
+def test_an_owner_that_was_stopped_during_the_outage_does_so_at_its_next_start(cluster, host, tmp_path):
+    owner = host(command=DIARY, lease_ms=SHORT_LEASE_MS)
+    wait_command(owner)
+    owner.shell("echo older > file; touch gone")
+    copy_node(cluster, tmp_path / "copy")
+    owner.shell(NEWER_FILES)
+    with outage(cluster):
+        owner.process.terminate()
+        check_fails(owner, "without a last commit")
+    put_back(cluster, tmp_path / "copy")
+    assert owner.start().shell("cat file") == "older\n"
+    [aside] = directories_set_aside(owner)
+    assert (aside / "file").read_text() == "newer\n" and not (aside / "gone").exists()
+
+
+def test_a_killed_owner_keeps_the_bytes_under_numbers(cluster, name, host):
+    owner = host(lease_ms=SHORT_LEASE_MS)
+    restore = with_newer_files(cluster, name, owner)
+    number = owner.shell("stat -c %i file").strip()
+    owner.kill()
+    restore()
+    assert owner.start().shell("cat file") == "older\n" and "under numbers" in owner.log()
+    [aside] = directories_set_aside(owner)
+    assert (aside / number).read_text() == "newer\n"
+
+
+def test_a_host_without_room_for_them_changes_nothing(cluster, name, host):
+    owner = host(lease_ms=SHORT_LEASE_MS)
+    restore = with_newer_files(cluster, name, owner)
+    with outage(cluster):
+        owner.process.terminate()
+        check_fails(owner, "without a last commit")
+    restore()
+    command = owner.command
+    owner.command = ["prlimit", "--fsize=500000", *command]
+    check_fails(owner.start(waits=False), "cannot be set aside")
+    assert not directories_set_aside(owner)
+    owner.command = command
+    [aside] = directories_set_aside(owner.start())
+    assert (aside / "file").read_text() == "newer\n"
+
+
+@pytest.mark.parametrize("is_killed", [False, True])
+def test_nothing_is_set_aside_without_need(cluster, name, host, is_killed):
+    """The owner has stopped in order before the restore, or else there is no restore."""
+    owner = host(lease_ms=SHORT_LEASE_MS)
+    restore = with_newer_files(cluster, name, owner)
+    if is_killed:
+        owner.kill()
+    else:
+        assert owner.stop() == 0
+        restore()
+    assert not directories_set_aside(owner.start())

@@ -61,7 +61,7 @@ class TreeSaver {
     if (!status) return std::unexpected(status.error());
     if (!S_ISDIR(status->st_mode)) {
       if (auto saved = save_leaf(row, *status, directory); !saved) return saved;
-      return tree_.unlink(row.directory, row.name);
+      return target_.frees_space ? tree_.unlink(row.directory, row.name) : OrErrno<void>();
     }
     if (!seen_.insert(row.inode).second) return std::unexpected(ELOOP);
     if (::mkdirat(directory.descriptor(), row.name.c_str(), S_IRWXU) != 0)

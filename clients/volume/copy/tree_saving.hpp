@@ -19,9 +19,11 @@ struct SavingTarget {
   const PathChoice& paths;
   CopyProgress& progress;
   const std::atomic<bool>& is_cancelled;
+  // Each saved file is removed from the tree.
+  bool frees_space = true;
 };
 
-// Saves the chosen paths. It removes each saved file from the tree, which frees its space.
+// Saves the chosen paths.
 Result<void> save_tree(VolumeTree& tree, const SavingTarget& target);
 
 // Gives a file or a directory the inode's attributes, owner, mode and times. Only root sets owners.

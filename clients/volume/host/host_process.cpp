@@ -1,5 +1,7 @@
 #include "clients/volume/host/host_process.hpp"
 
+#include <spdlog/spdlog.h>
+
 #include <algorithm>
 #include <cstdlib>
 #include <limits>
@@ -71,7 +73,23 @@ class HostProcess {
     is_owner_ = true;
     const TreeOptions tree{
         .local_patterns = options_.local_patterns, .user = ::geteuid(), .group = ::getegid()};
-    return ownership_.emplace(parts(), follower_->into_tree(tree)).run();
+    ownership_.emplace(parts(), follower_->into_tree(tree));
+    write_note(nullptr);
+    Result<OwnershipEnd> end = ownership_->run();
+    if (end && end->kind != OwnershipEnd::Kind::lost) {
+      note().remove();
+    } else {
+      write_note(&ownership_->tree());
+    }
+    return end;
+  }
+
+  OwnerNote note() const { return {cache_, options_.name}; }
+
+  // The volume does not depend on it.
+  void write_note(VolumeTree* tree) const {
+    if (const Result<void> written = note().write(ownership_->state(), tree); !written)
+      spdlog::warn("{}", written.error().message);
   }
 
   Result<void> open() {
@@ -85,9 +103,10 @@ class HostProcess {
     Result<VolumeCache> cache = VolumeCache::open(options_.cache, options_.directory);
     if (!cache) return fail(cache);
     cache_ = std::move(*cache);
-    const Result<VolumeAddress> address = opening.find_or_create();
-    if (!address) return fail(address);
-    follower_ = create_follower(cache_, link_.emplace(cluster_, *address));
+    const Result<FoundVolume> volume = opening.find_or_create();
+    if (!volume) return fail(volume);
+    if (auto kept = opening.keep_newer_files(note(), volume->state); !kept) return kept;
+    follower_ = create_follower(cache_, link_.emplace(cluster_, volume->address));
     standby_.emplace(parts(), *follower_, standing);
     return opening.persist([this] { return lease_.start([this] { return describe(); }); });
   }

@@ -27,6 +27,10 @@ class Ownership {
   // cluster responds. Errors: a final one, or an end at which changes could not be committed.
   Result<OwnershipEnd> run();
 
+  VolumeTree& tree() const { return *tree_; }
+  // As the cluster has last confirmed it.
+  VolumeState state() const { return shipper_->state(); }
+
  private:
   Result<OwnershipEnd> serve();
   Result<OwnershipEnd> supervise();

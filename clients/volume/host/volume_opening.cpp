@@ -1,11 +1,14 @@
 #include "clients/volume/host/volume_opening.hpp"
 
+#include <spdlog/spdlog.h>
+
 #include <cstdlib>
 #include <fstream>
 
 #include "clients/cpp/client_command.hpp"
 #include "clients/fuse/mount_point.hpp"
 #include "clients/volume/copy/directory_import.hpp"
+#include "clients/volume/copy/newer_files.hpp"
 #include "clients/volume/copy/originals.hpp"
 #include "common/secrets/small_files.hpp"
 #include "core/util/error_reason.hpp"
@@ -54,12 +57,12 @@ Result<void> VolumeOpening::import_files(ApiClient& server) const {
                                    .lease = options_.lease});
 }
 
-Result<VolumeAddress> VolumeOpening::find_or_create() const {
+Result<FoundVolume> VolumeOpening::find_or_create() const {
   const std::filesystem::path note = options_.cache / kHeldVolumeFile;
   std::string held;
   std::ifstream(note) >> held;
   if (held == options_.name) {
-    Result<VolumeAddress> found = find(false);
+    Result<FoundVolume> found = find(false);
     if (found || found.error().reason != ErrorReason::unknown_database) return found;
     return fail(ErrorCode::not_found,
                 "The volume " + held +
@@ -68,11 +71,38 @@ Result<VolumeAddress> VolumeOpening::find_or_create() const {
                     held + " --from " + held + " --at TIME`, or remove the cache " +
                     options_.cache.string() + " to start with an empty volume.");
   }
-  Result<VolumeAddress> found = options_.imports ? wait_for_import() : find(true);
+  Result<FoundVolume> found = options_.imports ? wait_for_import() : find(true);
   if (!found) return found;
   ::unlink(note.c_str());
   if (auto noted = write_new_file(note, options_.name + '\n'); !noted) return fail(noted);
   return found;
+}
+
+Result<void> VolumeOpening::keep_newer_files(const OwnerNote& note,
+                                             const VolumeState& state) const {
+  if (!note.is_ahead_of(state)) return {};
+  application_.announce(
+      "The volume was restored while this host owned it. Setting its files aside.");
+  std::atomic<bool> is_cancelled = false;
+  const std::jthread watch = repeat_in_background([&](const std::stop_token&) {
+    is_cancelled = application_.poll_stop_request();
+    return mount::Clock::now() + kOpeningPause;
+  });
+  const Result<NewerFiles> kept = set_aside_newer_files(note, is_cancelled);
+  if (!kept) {
+    return fail(
+        kept.error().code,
+        "The cache " + options_.cache.string() +
+            " may have newer files than the restored volume, and they cannot be set aside. " +
+            kept.error().message +
+            " Mend that and start the host again, or name another cache with --cache.");
+  }
+  spdlog::warn(
+      "This host's former files may be newer than the volume. They are now in {}{}. Delete that "
+      "directory when you no longer need it.",
+      kept->directory.string(),
+      kept->has_names ? "" : ", under numbers, because the host could not note their names");
+  return {};
 }
 
 Result<void> VolumeOpening::persist(const std::function<Result<void>()>& attempt) const {
@@ -85,23 +115,23 @@ Result<void> VolumeOpening::persist(const std::function<Result<void>()>& attempt
   });
 }
 
-Result<VolumeAddress> VolumeOpening::find(bool may_create) const {
-  VolumeAddress address;
+Result<FoundVolume> VolumeOpening::find(bool may_create) const {
+  FoundVolume volume;
   const Result<void> found = persist([&]() -> Result<void> {
     const SteadyTime deadline = mount::Clock::now() + kOpeningAttemptTime;
-    const Result<FoundVolume> volume =
-        may_create ? find_or_create_volume(cluster_, options_.name, {}, deadline)
-                   : find_volume(cluster_, options_.name, deadline);
-    if (!volume) return fail(volume);
-    address = volume->address;
+    Result<FoundVolume> attempt = may_create
+                                      ? find_or_create_volume(cluster_, options_.name, {}, deadline)
+                                      : find_volume(cluster_, options_.name, deadline);
+    if (!attempt) return fail(attempt);
+    volume = std::move(*attempt);
     return {};
   });
   if (!found) return fail(found);
-  return address;
+  return volume;
 }
 
 // An application that started on an empty volume would keep the host with the files from importing.
-Result<VolumeAddress> VolumeOpening::wait_for_import() const {
+Result<FoundVolume> VolumeOpening::wait_for_import() const {
   SteadyTime missing_at = mount::Clock::now();
   const auto may_appear = [&](const Error& error) {
     if (application_.poll_stop_request()) return false;

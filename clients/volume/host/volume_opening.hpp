@@ -1,9 +1,11 @@
-// What a host does before it stands by: it imports, creates or finds its volume.
+// What a host does before it stands by: it imports, creates or finds its volume, and keeps the
+// files that a restore would take from it.
 //
 // Threads: the main thread. Calls wait through outages, and fail after a request to stop.
 #pragma once
 
 #include "clients/cpp/api_client.hpp"
+#include "clients/volume/copy/owner_note.hpp"
 #include "clients/volume/host/host_options.hpp"
 #include "clients/volume/host/hosted_application.hpp"
 #include "clients/volume/link/cluster_volume.hpp"
@@ -23,13 +25,15 @@ class VolumeOpening {
   // Does nothing if the directory has no files. The cache must not be locked.
   Result<void> import_files(ApiClient& server) const;
   // Does not create a volume that this cache has held, or one that another host is to import.
-  Result<VolumeAddress> find_or_create() const;
+  Result<FoundVolume> find_or_create() const;
+  // Does nothing unless the cache has files that the volume has lost. It must precede the follower.
+  Result<void> keep_newer_files(const OwnerNote& note, const VolumeState& state) const;
   // Repeats the attempt while its error may pass.
   Result<void> persist(const std::function<Result<void>()>& attempt) const;
 
  private:
-  Result<VolumeAddress> find(bool may_create) const;
-  Result<VolumeAddress> wait_for_import() const;
+  Result<FoundVolume> find(bool may_create) const;
+  Result<FoundVolume> wait_for_import() const;
 
   const HostOptions& options_;
   const ClusterClient& cluster_;

@@ -240,6 +240,24 @@ std::vector<InodeId> VolumeTree::files_with_attribute(const std::string& name) {
       [&](TreeParts& parts) { return parts.tree.inodes().with_attribute(name); });
 }
 
+void VolumeTree::visit_rows(const std::function<void(const Change&)>& visit) {
+  gate_->run_once([&](TreeParts& parts) {
+    InodeTable& inodes = parts.tree.inodes();
+    const NameTable& names = parts.tree.names();
+    for (std::vector<InodeId> waiting{kRootInode}; !waiting.empty();) {
+      const InodeId inode = waiting.back();
+      waiting.pop_back();
+      visit(inodes.row_of(inodes.at(inode)));
+      for (const TreeName* name = names.newest_in(inode); name != nullptr;
+           name = names.newest_in(inode, name->position)) {
+        if (name->locality != Locality::replicated) continue;
+        visit(NameRow{.directory = inode, .name = name->name, .inode = name->inode});
+        waiting.push_back(name->inode);
+      }
+    }
+  });
+}
+
 ChangeOutbox& VolumeTree::outbox() {
   return *gate_;
 }

@@ -77,6 +77,8 @@ class VolumeTree {
   std::vector<InodeId> wal_files();
   // Returns the named files that have it.
   std::vector<InodeId> files_with_attribute(const std::string& name);
+  // Visits the replicated names and their inodes, as of one instant. It must not call the tree.
+  void visit_rows(const std::function<void(const Change&)>& visit);
 
   ChangeOutbox& outbox();
 

@@ -1,0 +1,78 @@
+#include "clients/volume/copy/newer_files.hpp"
+
+#include <fmt/chrono.h>
+
+#include "clients/volume/copy/detached_tree.hpp"
+#include "clients/volume/copy/tree_saving.hpp"
+#include "clients/volume/kernel/sqlite_recovery.hpp"
+
+namespace quorate::volume {
+namespace {
+
+std::filesystem::path unused_aside_path(const VolumeCache& cache) {
+  const std::string first =
+      fmt::format("set-aside-{:%Y%m%dT%H%M%SZ}", fmt::gmtime(std::time(nullptr)));
+  std::filesystem::path path = cache.path / first;
+  for (int number = 2; ::access(path.c_str(), F_OK) == 0; ++number)
+    path = cache.path / (first + "-" + std::to_string(number));
+  return path;
+}
+
+// Fills work/top, and moves that to the directory.
+Result<void> save_newer_tree(std::unique_ptr<TreeReplica> replica,
+                             const std::filesystem::path& work,
+                             const std::filesystem::path& directory,
+                             const std::atomic<bool>& is_cancelled) {
+  for (const std::filesystem::path& each : {work, work / "top", work / "links"}) {
+    if (::mkdir(each.c_str(), S_IRWXU) != 0) return file_error("create", each);
+  }
+  const File top(work / "top", O_RDONLY | O_DIRECTORY);
+  const File links(work / "links", O_RDONLY | O_DIRECTORY);
+  if (!top.is_open() || !links.is_open()) return file_error("open", work);
+  replica->state.owner = {.mount = DetachedTree::kOwner};
+  CopyProgress progress("set aside", replica->state.files, replica->state.bytes);
+  DetachedTree copy(std::make_unique<VolumeTree>(
+      std::move(replica), TreeOptions{.user = ::geteuid(), .group = ::getegid()}));
+  if (auto prepared = prepare_sqlite_recovery(copy.tree()); !prepared) return prepared;
+  const PathChoice all({});
+  const SavingTarget target{.directory = top,
+                            .links = links,
+                            .paths = all,
+                            .progress = progress,
+                            .is_cancelled = is_cancelled,
+                            .frees_space = false};
+  if (auto saved = save_tree(copy.tree(), target); !saved) return saved;
+  if (::syncfs(top.descriptor()) != 0 || ::rename((work / "top").c_str(), directory.c_str()) != 0)
+    return file_error("create", directory);
+  return {};
+}
+
+Result<void> move_numbered_files(const VolumeCache& cache, const std::filesystem::path& directory) {
+  if (::rename(cache.files().c_str(), directory.c_str()) != 0)
+    return file_error("create", directory);
+  if (::mkdir(cache.files().c_str(), S_IRWXU) != 0) return file_error("create", cache.files());
+  return {};
+}
+
+}  // namespace
+
+Result<NewerFiles> set_aside_newer_files(const OwnerNote& note,
+                                         const std::atomic<bool>& is_cancelled) {
+  const VolumeCache& cache = note.cache();
+  const std::filesystem::path work = cache.path / "incomplete-set-aside";
+  std::error_code ignored;
+  std::filesystem::remove_all(work, ignored);
+  Result<std::unique_ptr<TreeReplica>> replica = note.read_replica();
+  if (!replica) return fail(replica);
+  NewerFiles kept{.directory = unused_aside_path(cache), .has_names = *replica != nullptr};
+  const Result<void> saved =
+      kept.has_names ? save_newer_tree(std::move(*replica), work, kept.directory, is_cancelled)
+                     : move_numbered_files(cache, kept.directory);
+  std::filesystem::remove_all(work, ignored);
+  if (!saved) return fail(saved);
+  if (auto synced = sync_directory(cache.path); !synced) return fail(synced);
+  note.remove();
+  return kept;
+}
+
+}  // namespace quorate::volume
