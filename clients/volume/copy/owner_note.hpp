@@ -1,4 +1,4 @@
-// What an owner leaves in its cache, unless it ends with all its changes committed: how far the
+// What an owner leaves in its cache, unless the cluster confirms its orderly end: how far the
 // volume had got, and if possible the names of the files. If the cluster is restored from an older
 // backup, that cache has the only copy of the newest files. A follower deletes the note.
 //

@@ -12,14 +12,15 @@ struct HostParts {
   HostedApplication& application;
 };
 
-// Has no effect unless this host is the owner. If it fails, the lease runs out instead.
-inline void release_volume(const HostParts& host) {
+// Has no effect unless this host is the owner. If it returns false, the lease runs out instead.
+inline bool release_volume(const HostParts& host) {
   constexpr std::chrono::seconds kMaxReleaseTime{2};
-  if (!host.lease.is_valid()) return;
-  [[maybe_unused]] const Result<StepOutcome> released = retry_until(
+  if (!host.lease.is_valid()) return false;
+  const Result<StepOutcome> released = retry_until(
       mount::Clock::now() + kMaxReleaseTime, mount::kRetryPause,
       [&host] { return host.link.try_step({ReleaseStep{.mount = host.lease.owner().mount}}); },
       [](const Error& error) { return !is_final(error); });
+  return released && released->verdict == StepOutcome::Verdict::done;
 }
 
 }  // namespace quorate::volume

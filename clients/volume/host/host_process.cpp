@@ -76,7 +76,7 @@ class HostProcess {
     ownership_.emplace(parts(), follower_->into_tree(tree));
     write_note(nullptr);
     Result<OwnershipEnd> end = ownership_->run();
-    if (end && end->kind != OwnershipEnd::Kind::lost) {
+    if (end && end->is_released) {
       note().remove();
     } else {
       write_note(&ownership_->tree());

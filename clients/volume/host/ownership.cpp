@@ -41,7 +41,7 @@ Result<OwnershipEnd> Ownership::run() {
   const std::optional<ShippingFailure> failed = failure();
   host_.application.close();
   // The successor need not wait for the unmount. After a failure, the release may wait for longer.
-  if (end) release_volume(host_);
+  if (end) end->is_released = release_volume(host_);
   host_.application.unmount();
   if (!end) release_volume(host_);
   if (end || has_exited || !failed || !failed->is_volume_lost ||

@@ -17,6 +17,8 @@ struct OwnershipEnd {
 
   Kind kind = Kind::exited;
   int exit_code = 0;
+  // The cluster has confirmed the end, so it was still there.
+  bool is_released = false;
 };
 
 class Ownership {
