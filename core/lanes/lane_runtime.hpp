@@ -7,6 +7,7 @@
 #include <mutex>
 
 #include "core/lanes/lane_role.hpp"
+#include "core/lanes/task_watch.hpp"
 #include "core/runtime/strand.hpp"
 #include "core/util/shared_count.hpp"
 
@@ -18,6 +19,7 @@ class LaneRuntime final : public Consensus {
 
   const NodeRuntime& node() const { return node_; }
   LaneRole& role() const { return role_; }
+  TaskWatch& watch() { return watch_; }
   // The lane is not destroyed while the result exists.
   SharedCount::Share use() const { return uses_.add(); }
   // [strand] Whether nothing but a timer can call the lane, until it hands out a new use.
@@ -78,6 +80,7 @@ class LaneRuntime final : public Consensus {
   LaneRole& role_;
   SharedCount uses_;
   Strand strand_;
+  TaskWatch watch_{strand_};
   Readers readers_;
   NodeRuntime node_;
   mutable std::mutex mutex_;

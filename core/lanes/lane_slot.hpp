@@ -23,6 +23,10 @@ struct LaneSlot {
     LaneVisit visit;
   };
 
+  bool is_stalled() const {
+    return (role != nullptr && role->stall_watch().is_stalled()) ||
+           (runtime != nullptr && runtime->watch().is_stalled());
+  }
   // Forgets the waiting entries. The next lane reads them from the log.
   void drop_backlog();
   // Tells a lane that is about to be opened what is known from earlier ones.

@@ -60,7 +60,7 @@ std::optional<Error> LaneTable::refusal_of(DatabaseId id, const LaneSlot& slot,
   const NodeId& node = host_.node.id();
   if (slot.is_dropped) return database_gone();
   if (is_stopped_) return not_running(node);
-  if (is_client && slot.role != nullptr && slot.role->stall_watch().is_stalled())
+  if (is_client && slot.is_stalled())
     return database_not_open(node, "The database of node " + node + " does not respond.");
   const LackingDatabases::Lack* const lack = lacking_.find(id);
   if (lack == nullptr || (!is_client && slot.phase == Phase::open)) return std::nullopt;
@@ -319,6 +319,13 @@ void LaneTable::unblock(std::int64_t now_us) {
   if (now_us - moved_us_ < kBlockedQueueUs) return;
   // The open lanes may be waiting for entries that are not delivered while these take the room.
   for (const DatabaseId id : queue_) slots_.at(id).drop_backlog();
+}
+
+bool LaneTable::check_stalled(std::int64_t now_us) {
+  bool is_stalled = false;
+  const Lock lock(mutex_);
+  for (const DatabaseId id : placed_) is_stalled |= slots_.at(id).runtime->watch().check(now_us);
+  return is_stalled;
 }
 
 void LaneTable::maintain(std::int64_t now_us) {

@@ -71,6 +71,8 @@ class LaneTable final : private LaneOwner {
   // Returns the size of a database that has been open; nullopt for any other.
   std::optional<std::uint64_t> bytes_of(DatabaseId id) const;
 
+  // [consensus thread] Whether a lane that has a place hangs. See TaskWatch::check().
+  bool check_stalled(std::int64_t now_us);
   // Handles everything that has a deadline.
   void maintain(std::int64_t now_us);
   // Opens no more lanes, stops those that are open, and fails all visitors.

@@ -180,13 +180,25 @@ void DbNode::on_log_conflict() {
 }
 
 bool DbNode::check_stalled() {
+  // This thread may run thousands of times a second, and every request needs the table's mutex.
+  constexpr std::int64_t kLaneCheckUs = 25'000;
+  if (const std::int64_t now = options_.consensus.now_us();
+      now - lanes_checked_us_ >= kLaneCheckUs) {
+    lanes_checked_us_ = now;
+    has_stalled_lane_ = lanes_.table().check_stalled(now);
+  }
+  return (check_main_stalled() || has_stalled_lane_) &&
+         node_.keeps(Rule::stalled_leader_hands_over);
+}
+
+bool DbNode::check_main_stalled() {
   const bool is_stalled = stall_watch_.check(options_.consensus.now_us());
   if (stall_watch_.responds()) return false;
   const auto lane = lanes_.table().find(kMainDatabase, false);
   // Installing or checking a large database takes long, and gives no sign of life.
   if (!lane || lanes_.table().lacks(kMainDatabase)) stall_watch_.beat();
   const bool is_refusing = lane && (*lane)->check_culprit(is_stalled);
-  return is_stalled && !is_refusing && node_.keeps(Rule::stalled_leader_hands_over);
+  return is_stalled && !is_refusing;
 }
 
 void DbNode::receive(Message message) {
@@ -306,7 +318,8 @@ void DbNode::sweep() {
     members_.yield_leadership(0);
   publish();
   // Silence tells the leader of a disk that hangs.
-  if (now - last_report_us_ < kReportIntervalUs || !stall_watch_.responds()) return;
+  if (now - last_report_us_ < kReportIntervalUs || !stall_watch_.responds() || has_stalled_lane_)
+    return;
   last_report_us_ = now;
   report_progress();
 }

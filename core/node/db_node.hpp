@@ -97,8 +97,12 @@ class DbNode final : public MessageReceiver,
   void send_call(const NodeId& to, Call call) override { node_.send(to, std::move(call)); }
   Index applied_index() const override { return lanes_.anchor().status().applied.index; }
   Index known_commit() const override { return driver_.known_commit(); }
-  bool has_caught_up() const override { return has_main() && is_current(applied_index()); }
-  bool is_stalled() const override { return stall_watch_.is_stalled() || is_log_stalled(); }
+  bool has_caught_up() const override {
+    return has_main() && !has_stalled_lane_ && is_current(applied_index());
+  }
+  bool is_stalled() const override {
+    return stall_watch_.is_stalled() || has_stalled_lane_ || is_log_stalled();
+  }
   const std::string& cluster_id() const override { return node_.cluster_id(); }
   ClusterStatus status() const override;
   std::shared_ptr<const ClusterSettings> settings() const override { return catalog().settings(); }
@@ -115,6 +119,7 @@ class DbNode final : public MessageReceiver,
   void on_other_instance(NodeId node, Instance instance) override;
   void on_log_conflict() override;
   bool check_stalled() override;
+  bool check_main_stalled();
   void on_cluster_change() override;
   void follow_cluster();
   std::size_t unapplied_bytes() const override { return lanes_.unapplied_bytes(); }
@@ -167,6 +172,9 @@ class DbNode final : public MessageReceiver,
   Lanes lanes_;
   // Watches the lane of `main`, which shares its disk with the log.
   StallWatch& stall_watch_;
+  std::atomic<bool> has_stalled_lane_ = false;
+  // Used only on the consensus thread.
+  std::int64_t lanes_checked_us_ = 0;
   ViewPublisher publisher_;
   NodeReads reads_;
   LogCompactor compactor_;

@@ -29,6 +29,11 @@ class Strand::Queue : public std::enable_shared_from_this<Queue> {
     return tasks_.empty();
   }
 
+  std::optional<RunningTask> running_task() const {
+    const std::lock_guard lock(mutex_);
+    return running_;
+  }
+
   bool is_closed() const { return is_closed_; }
   void close() { is_closed_ = true; }
 
@@ -53,11 +58,13 @@ class Strand::Queue : public std::enable_shared_from_this<Queue> {
       Task task;
       {
         const std::lock_guard lock(mutex_);
+        running_.reset();
         is_scheduled_ = !tasks_.empty() && !is_closed_;
         if (!is_scheduled_) return;
         if (ran == kTasksInTurn) break;
         task = std::move(tasks_.front());
         tasks_.pop_front();
+        running_ = {.number = ++begun_, .thread = ThreadHandle::current()};
       }
       task();
     }
@@ -72,6 +79,8 @@ class Strand::Queue : public std::enable_shared_from_this<Queue> {
   std::deque<Task> tasks_;
   // The pool has a task that will call run(), or is in it.
   bool is_scheduled_ = false;
+  std::uint64_t begun_ = 0;
+  std::optional<RunningTask> running_;
 };
 
 Strand::Strand(Executor& pool, Executor& timers, Tenant tenant)
@@ -95,6 +104,10 @@ void Strand::post_at(std::int64_t when_us, Task task) {
 
 bool Strand::has_tasks() const {
   return !queue_->is_empty();
+}
+
+std::optional<Strand::RunningTask> Strand::running_task() const {
+  return queue_->running_task();
 }
 
 void Strand::close() {

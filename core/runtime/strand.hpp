@@ -3,13 +3,21 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 
 #include "core/runtime/executor.hpp"
+#include "core/runtime/thread_effort.hpp"
 
 namespace quorate {
 
 class Strand final : public Executor {
  public:
+  struct RunningTask {
+    // Each task has another one.
+    std::uint64_t number = 0;
+    ThreadHandle thread;
+  };
+
   // `timers` must be precise, which a pool need not be. Both must be valid until close().
   Strand(Executor& pool, Executor& timers, Tenant tenant);
   // May be called from one of its own tasks.
@@ -25,6 +33,7 @@ class Strand final : public Executor {
 
   // Whether a task waits for its turn. Timers count once they are due.
   bool has_tasks() const;
+  std::optional<RunningTask> running_task() const;
   // Starts no more tasks. One that is running still finishes.
   void close();
 

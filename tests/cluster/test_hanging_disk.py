@@ -52,6 +52,28 @@ def test_a_leader_whose_disk_hangs_is_replaced(make_cluster, files):
     cluster.check_equal()
 
 
+def write_to_shop(node, sql, **fields):
+    return node.request("POST", "/db/shop/v1/transactions", {"statements": [{"sql": sql}], **fields})
+
+
+@pytest.mark.parametrize("files", ["data.db-databases", ""])
+def test_a_leader_is_replaced_if_only_another_database_meets_the_disk(make_cluster, files):
+    cluster = make_cluster()
+    leader = cluster.leader()
+    assert leader.request("PUT", "/v1/databases/shop", {}).ok and write_to_shop(leader, "CREATE TABLE item (b)").ok
+    other = cluster.others(leader)[0]
+    leader.shim.hang(leader.volume.path / files)
+    # It is too large for the cache, so it meets the disk before the log does.
+    large = "INSERT INTO item VALUES (randomblob(20000000))"
+    assert not write_to_shop(other, large, timeout_ms=2_000).ok
+    assert wait_until(lambda: write_to_shop(other, "INSERT INTO item VALUES (1)", timeout_ms=2_000).ok, MAX_GAP_S)
+    assert other.status()["leader"] != leader.id
+    leader.wait_unready("Its disk may hang")
+    leader.shim.heal_hang()
+    cluster.wait_ready()
+    assert write_to_shop(leader, "INSERT INTO item VALUES (2)").ok
+
+
 def test_dual_write_continues_without_a_node_whose_disk_hangs(make_cluster):
     cluster = make_cluster("--mode", "dual_write", "--dual-write-degrade", "true")
     leader = cluster.leader()
