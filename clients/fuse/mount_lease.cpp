@@ -99,7 +99,7 @@ void MountLease::renew(Millis sent) {
 
 Clock::time_point MountLease::send_report() {
   const Clock::time_point next = Clock::now() + kReportPause;
-  if (is_lost()) return next;
+  if (is_lost() || is_withheld_) return next;
   const Millis sent = child::since_boot();
   const Result<std::string> response = link_.try_for_body(report(false));
   is_failing_ = !response;
@@ -115,7 +115,7 @@ Clock::time_point MountLease::send_report() {
 }
 
 Clock::time_point MountLease::search_leader(const std::stop_token& stop) {
-  if (is_at_follower_.exchange(false)) {
+  if (is_at_follower_.exchange(false) && !is_withheld_) {
     NodeRequest request = report(false);
     request.time = kReportTime;
     request.is_unwanted = [&] { return stop.stop_requested() || is_lost(); };

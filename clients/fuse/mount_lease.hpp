@@ -31,6 +31,8 @@ class MountLease {
 
   // Sends the first report, and returns its error. `describe` gives all fields but id and host.
   Result<void> start(std::function<MountReport()> describe);
+  // While it is set, no report is sent, so the lease runs out.
+  void set_withheld(bool is_withheld) { is_withheld_ = is_withheld; }
   // Sends the last report.
   void leave();
 
@@ -62,6 +64,7 @@ class MountLease {
   std::atomic<Millis> valid_until_;
   std::atomic<bool> is_relied_on_ = false;
   std::atomic<bool> is_lost_ = false;
+  std::atomic<bool> is_withheld_ = false;
   std::atomic<Clock::time_point> heard_at_;
   std::atomic<bool> is_failing_ = false;
   std::atomic<bool> is_at_follower_ = false;

@@ -26,7 +26,7 @@ Result<void> move_volume(VolumeCall& call, const FoundVolume& volume) {
   if (former.mount == 0) return refuse("has no owner. Start `quorate run` on a host.");
   const Result<LiveHosts> hosts = find_live_hosts(call);
   if (!hosts) return fail(hosts);
-  if (hosts->standby_ids.empty())
+  if (hosts->standbys.empty())
     return refuse("has no standby. Start `quorate run` on another host.");
   PatientLink link(call.server.cluster(), volume.address);
   if (auto asked = link.step({MoveStep{.mount = former.mount}}); !asked) return fail(asked);
@@ -40,7 +40,8 @@ Result<void> move_volume(VolumeCall& call, const FoundVolume& volume) {
   if (!has_changed) return refuse("has no new owner yet, and may still move. See the hosts' logs.");
   // The former owner stands by under a new id.
   const std::string owner = database_id_text(state->owner.mount);
-  if (state->owner.host == former.host && std::ranges::count(hosts->standby_ids, owner) == 0)
+  if (state->owner.host == former.host &&
+      std::ranges::count(hosts->standbys, owner, &LiveHost::id) == 0)
     return refuse("is on " + escaped_name(former.host) + " again, because no standby took it.");
   std::cout << "moved " << call.name << " from " << escaped_name(former.host) << " to "
             << escaped_name(state->owner.host) << "\n";

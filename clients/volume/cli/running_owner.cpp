@@ -11,24 +11,14 @@ Result<LiveHosts> find_live_hosts(VolumeCall& call) {
   const Result<JsonTree> described =
       call.server.send("GET", "/db/" + url_encoded(call.name) + "/v1/volume");
   if (!described) return fail(described);
-  const auto is_live = [](const JsonTree& host) {
-    return host.is_object() && !host.value("is_silent", true);
-  };
-  LiveHosts hosts;
-  if (const JsonTree owner = described->value("owner", JsonTree()); is_live(owner))
-    hosts.owner =
-        RunningOwner{.host = owner.value("host", ""), .directory = owner.value("directory", "")};
-  for (const JsonTree& each : described->value("standbys", JsonTree::array())) {
-    if (is_live(each)) hosts.standby_ids.push_back(each.value("id", ""));
-  }
-  return hosts;
+  return live_hosts_in(*described);
 }
 
 bool await_running_owner(VolumeCall& call) {
   constexpr std::chrono::seconds kOwnerPatience{30};
   constexpr std::chrono::milliseconds kOwnerPollPause{50};
   const auto is_ready = [&] {
-    const std::optional<RunningOwner> owner = find_live_hosts(call).value_or(LiveHosts()).owner;
+    const std::optional<LiveHost> owner = find_live_hosts(call).value_or(LiveHosts()).owner;
     return owner &&
            (owner->host != mount::host_name() || (mount::is_quorate_mount(owner->directory) &&
                                                   !mount::has_dead_mount(owner->directory)));

@@ -1,24 +1,10 @@
 // Finds the hosts of a volume, and waits for an owner.
 #pragma once
 
-#include <optional>
-#include <string>
-#include <vector>
-
 #include "clients/volume/cli/volume_call.hpp"
+#include "clients/volume/link/live_hosts.hpp"
 
 namespace quorate::volume {
-
-struct RunningOwner {
-  std::string host;
-  std::string directory;
-};
-
-// Those that are reporting.
-struct LiveHosts {
-  std::optional<RunningOwner> owner = {};
-  std::vector<std::string> standby_ids = {};
-};
 
 Result<LiveHosts> find_live_hosts(VolumeCall& call);
 

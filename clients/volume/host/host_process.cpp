@@ -9,10 +9,12 @@
 #include "clients/cpp/client_command.hpp"
 #include "clients/volume/host/host_restart.hpp"
 #include "clients/volume/host/local_application.hpp"
+#include "clients/volume/host/owner_watch.hpp"
 #include "clients/volume/host/ownership.hpp"
 #include "clients/volume/host/path_checks.hpp"
 #include "clients/volume/host/standby.hpp"
 #include "clients/volume/host/volume_opening.hpp"
+#include "clients/volume/link/live_hosts.hpp"
 
 namespace quorate::volume {
 namespace {
@@ -74,6 +76,7 @@ class HostProcess {
     const TreeOptions tree{
         .local_patterns = options_.local_patterns, .user = ::geteuid(), .group = ::getegid()};
     ownership_.emplace(parts(), follower_->into_tree(tree));
+    watch_->follow(ownership_->tree());
     write_note(nullptr);
     Result<OwnershipEnd> end = ownership_->run();
     if (end && end->is_released) {
@@ -108,6 +111,9 @@ class HostProcess {
     if (auto kept = opening.keep_newer_files(note(), volume->state); !kept) return kept;
     follower_ = create_follower(cache_, link_.emplace(cluster_, volume->address));
     standby_.emplace(parts(), *follower_, standing);
+    watch_.emplace(lease_, application_.rounds(), [this] {
+      return has_successor(cluster_, link_->address(), lease_.owner().mount);
+    });
     return opening.persist([this] { return lease_.start([this] { return describe(); }); });
   }
 
@@ -117,10 +123,10 @@ class HostProcess {
     constexpr mount::Millis kMaxLag(std::numeric_limits<std::uint32_t>::max());
     MountReport report{.directory = options_.directory, .mode = "exclusive", .databases = 1};
     report.volume = link_->address().id;
-    if (!is_owner_) {
-      report.mode = "standby";
-      report.lag_ms = static_cast<std::uint32_t>(std::min(standby_->lag(), kMaxLag).count());
-    }
+    const bool is_owner = is_owner_;
+    if (!is_owner) report.mode = "standby";
+    const mount::Millis lag = is_owner ? watch_->stalled_for() : standby_->lag();
+    report.lag_ms = static_cast<std::uint32_t>(std::min(lag, kMaxLag).count());
     return report;
   }
 
@@ -135,6 +141,7 @@ class HostProcess {
   std::unique_ptr<Follower> follower_;
   std::optional<Standby> standby_;
   std::optional<Ownership> ownership_;
+  std::optional<OwnerWatch> watch_;
   std::atomic<bool> is_owner_ = false;
 };
 

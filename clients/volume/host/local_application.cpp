@@ -41,6 +41,7 @@ Result<void> inherit_access(VolumeTree& tree, const std::filesystem::path& direc
 }  // namespace
 
 bool LocalApplication::poll_stop_request() {
+  rounds_.beat();
   command_.reap_others();
   if (mount::Clock::now() >= next_report_) {
     manager_.report_status(status_);

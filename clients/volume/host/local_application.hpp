@@ -10,6 +10,7 @@
 #include "clients/volume/kernel/mapping_writer.hpp"
 #include "clients/volume/kernel/volume_mount.hpp"
 #include "common/process/service_manager.hpp"
+#include "core/host/stall_watch.hpp"
 #include "core/util/checked_mutex.hpp"
 
 namespace quorate::volume {
@@ -18,6 +19,9 @@ class LocalApplication final : public HostedApplication {
  public:
   // The options outlive it. Create it before any other thread.
   explicit LocalApplication(const HostOptions& options) : options_(options) {}
+
+  // It gets a beat from each poll_stop_request().
+  StallWatch& rounds() { return rounds_; }
 
   bool poll_stop_request() override;
   void announce(const std::string& status) override;
@@ -53,6 +57,7 @@ class LocalApplication final : public HostedApplication {
   std::unique_ptr<ResponseRelay> relay_ GUARDED_BY(relay_mutex_);
   std::string status_ = "Starting.";
   SteadyTime next_report_;
+  StallWatch rounds_;
   bool is_mounted_ = false;
   bool is_terminated_ = false;
 };

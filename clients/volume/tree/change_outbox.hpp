@@ -38,6 +38,7 @@ class ChangeOutbox {
 
   // Returns the batch that has the latest change, or a later one that is already taken.
   virtual std::uint64_t latest_batch() = 0;
+  // Returns one that has not left the tree yet. It does not wait for a cache that hangs.
   virtual std::uint64_t next_batch() = 0;
   // Returns all unsent changes, which fit into a commit. Error: corrupt, for a damaged cache.
   virtual Result<std::vector<Change>> take_batch() = 0;

@@ -19,12 +19,7 @@ VolumeState TreeGate::first_state() {
 
 std::uint64_t TreeGate::latest_batch() {
   const MutexLock lock(mutex_);
-  return has_changes() ? taken_ + 1 : taken_;
-}
-
-std::uint64_t TreeGate::next_batch() {
-  const MutexLock lock(mutex_);
-  return taken_ + 1;
+  return taken_ + (has_changes() ? 1 : 0);
 }
 
 Result<std::vector<Change>> TreeGate::take_batch() {
@@ -83,7 +78,7 @@ int TreeGate::repair(const Obstacle& damage) {
     if (is_damaged(place)) wanted.push_back(place);
   }
   // An edit of the block may still be unsent.
-  const std::uint64_t batch = has_changes() ? taken_ + 1 : taken_;
+  const std::uint64_t batch = taken_ + (has_changes() ? 1 : 0);
   std::optional<std::vector<Change>> fetched;
   {
     TreeUplink& uplink = *uplink_;

@@ -4,6 +4,7 @@
 // Threads: any. An operation gets the TreeParts, and may use them only while it runs.
 #pragma once
 
+#include <atomic>
 #include <type_traits>
 
 #include "clients/volume/tree/change_outbox.hpp"
@@ -46,7 +47,7 @@ class TreeGate final : public ChangeOutbox {
   void connect(TreeUplink* uplink) override EXCLUDES(mutex_);
   VolumeState first_state() override EXCLUDES(mutex_);
   std::uint64_t latest_batch() override EXCLUDES(mutex_);
-  std::uint64_t next_batch() override EXCLUDES(mutex_);
+  std::uint64_t next_batch() override { return taken_ + 1; }
   Result<std::vector<Change>> take_batch() override EXCLUDES(mutex_);
   void set_max_bytes(std::uint64_t max_bytes) override EXCLUDES(mutex_);
 
@@ -67,7 +68,8 @@ class TreeGate final : public ChangeOutbox {
   ConditionVariable move_ended_;
   TreeParts parts_ GUARDED_BY(mutex_);
   TreeUplink* uplink_ GUARDED_BY(mutex_) = nullptr;
-  std::uint64_t taken_ GUARDED_BY(mutex_) = 0;
+  // It changes under the mutex.
+  std::atomic<std::uint64_t> taken_ = 0;
   bool is_announced_ GUARDED_BY(mutex_) = false;
   SteadyTime next_warning_ GUARDED_BY(mutex_) = {};
 };

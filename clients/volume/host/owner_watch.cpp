@@ -1,0 +1,65 @@
+#include "clients/volume/host/owner_watch.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "clients/volume/tree/change_outbox.hpp"
+
+namespace quorate::volume {
+namespace {
+
+constexpr mount::Millis kOwnerCheckPause{100};
+constexpr mount::Millis kTreeVisitPause{500};
+constexpr mount::Millis kSuccessorCheckPause{1'000};
+constexpr mount::Millis kMinReportedStall{1'000};
+// A busy disk can take seconds for one call. With the default lease, a standby takes over after 12
+// s.
+constexpr mount::Millis kMaxOwnerStall{8'000};
+
+}  // namespace
+
+OwnerWatch::OwnerWatch(mount::MountLease& lease, StallWatch& rounds,
+                       std::function<bool()> has_successor)
+    : lease_(lease),
+      rounds_(rounds),
+      has_successor_(std::move(has_successor)),
+      checker_(repeat_in_background([this](const std::stop_token&) { return check(); })) {}
+
+// Each call of the tree holds its lock for a bounded amount of work.
+void OwnerWatch::follow(VolumeTree& tree) {
+  tree_visitor_ = repeat_in_background([this, &tree](const std::stop_token&) {
+    tree.outbox().latest_batch();
+    tree_watch_.beat();
+    return mount::Clock::now() + kTreeVisitPause;
+  });
+  has_tree_ = true;
+}
+
+mount::Millis OwnerWatch::stalled_for() const {
+  const mount::Millis silence(std::max(rounds_.silence_us(), tree_watch_.silence_us()) / 1'000);
+  return silence < kMinReportedStall ? mount::Millis(0) : silence;
+}
+
+SteadyTime OwnerWatch::check() {
+  const SteadyTime now = mount::Clock::now();
+  const std::int64_t now_us =
+      std::chrono::floor<std::chrono::microseconds>(now.time_since_epoch()).count();
+  rounds_.check(now_us);
+  if (has_tree_) tree_watch_.check(now_us);
+  const bool is_stalled = stalled_for() >= kMaxOwnerStall;
+  if (!is_stalled || now >= successor_check_due_) {
+    successor_check_due_ = is_stalled ? now + kSuccessorCheckPause : SteadyTime();
+    const bool withholds = is_stalled && has_successor_();
+    // First, because the log may be on the same disk.
+    lease_.set_withheld(withholds);
+    if (!std::exchange(was_withheld_, withholds) && withholds)
+      spdlog::warn(
+          "This host makes no progress, so it leaves the volume to a standby. Its cache's disk may "
+          "hang.");
+  }
+  return now + kOwnerCheckPause;
+}
+
+}  // namespace quorate::volume

@@ -1,0 +1,32 @@
+// The hosts of a volume that are reporting, as GET /v1/volume describes them.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "clients/volume/link/cluster_volume.hpp"
+
+namespace quorate::volume {
+
+struct LiveHost {
+  std::string id;
+  std::string host;
+  std::string directory;
+  std::int64_t lag_ms = 0;
+};
+
+struct LiveHosts {
+  std::optional<LiveHost> owner = {};
+  std::vector<LiveHost> standbys = {};
+  // Also of an owner that is silent. Empty if there is none.
+  std::string owner_id = {};
+};
+
+LiveHosts live_hosts_in(const JsonTree& volume);
+
+// Whether this mount owns the volume, and a standby with a current cache could take it over. Makes
+// one short attempt, and returns false if that fails.
+bool has_successor(const ClusterClient& cluster, const VolumeAddress& volume, MountId mount);
+
+}  // namespace quorate::volume
