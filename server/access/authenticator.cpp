@@ -82,6 +82,16 @@ bool is_for_hidden(const Authenticator::Found& found, const HttpRequest& request
          needed == Permission::database_admin;
 }
 
+// Whether newer accounts could reverse this refusal. Clients take a refusal as final.
+bool may_be_outdated(const Authenticator::Found& found, const HttpRequest& request,
+                     Permission needed) {
+  if (found) return is_for_hidden(found, request, needed) || !check_permission(*found, needed);
+  constexpr unsigned kUnauthorized = 401;
+  const bool logs_in =
+      !request.headers.find("Authorization").empty() || !request.certificate.empty();
+  return logs_in && found.error().status == kUnauthorized;
+}
+
 // `time` is 0 if only too many others want to log in.
 HttpResponse wait_first(std::chrono::seconds time, const HttpRequest& request) {
   const std::string why = time.count() == 0 ? "Too many clients are logging in. Retry shortly."
@@ -239,13 +249,19 @@ asio::awaitable<Authenticator::Found> Authenticator::identify(const HttpRequest&
   }
   if (!latest && is_of_admins(needed)) co_return std::unexpected(unknown_users(request));
   if (latest && (*latest)->version() > known->version()) known = *latest;
+  Found found = co_await check_login(known, request);
+  if (!latest && may_be_outdated(found, request, needed))
+    co_return std::unexpected(unknown_users(request));
+  co_return unless_hidden(std::move(found), *known, request, needed);
+}
+
+asio::awaitable<Authenticator::Found> Authenticator::check_login(KnownAccounts known,
+                                                                 const HttpRequest& request) {
   FirstLook look = identify_among(known, request);
-  if (auto* given = std::get_if<PasswordLogin>(&look)) {
-    Found checked = co_await check_password(known, request, std::move(*given));
-    co_return unless_hidden(std::move(checked), *known, request, needed);
-  }
+  if (auto* given = std::get_if<PasswordLogin>(&look))
+    co_return co_await check_password(known, request, std::move(*given));
   if (const auto* why = std::get_if<Refusal>(&look)) co_return refuse(request, *why);
-  co_return unless_hidden(std::get<Found>(std::move(look)), *known, request, needed);
+  co_return std::get<Found>(std::move(look));
 }
 
 Authenticator::FirstLook Authenticator::identify_among(const KnownAccounts& accounts,

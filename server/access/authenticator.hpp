@@ -98,6 +98,7 @@ class Authenticator {
                         const HttpRequest& request);
   FirstLook check_basic(const KnownAccounts& accounts, std::string_view encoded,
                         const HttpRequest& request);
+  boost::asio::awaitable<Found> check_login(KnownAccounts known, const HttpRequest& request);
   boost::asio::awaitable<Found> check_password(KnownAccounts accounts, const HttpRequest& request,
                                                PasswordLogin given);
   bool needs_no_users() const {

@@ -175,3 +175,24 @@ def test_a_new_token_adds_as_little_to_the_log_among_many_as_among_few(make_clus
         for token, status in ((first[0], 401), (last[-1], 200)):
             headers = {"Authorization": f"Bearer {token['token']}"}
             assert requests.get(node.url + "/v1/users", headers=headers, timeout=60).status_code == status
+
+
+def test_a_node_that_may_be_behind_refuses_nobody_for_good(make_cluster):
+    cluster = make_cluster()
+    leader = cluster.leader()
+    leader.must_write(TABLE)
+    admin = create_admin(leader)
+    late, other = cluster.others(leader)
+    assert wait_until(lambda: count(late, admin, consistency="local") == 200, PATIENCE_S)
+    late.kill()
+    new = {"Authorization": "Bearer " + leader.request("POST", "/v1/tokens", {"user": "ada"}).json()["token"]}
+    leader.kill()
+    other.kill()
+    start_alone(cluster, late)
+    assert wait_until(lambda: count(late, admin, consistency="local") == 200, PATIENCE_S)
+    assert count(late, new, consistency="local") == 503
+    assert count(late, {}, consistency="local") == 401
+    cluster.start_node(leader)
+    cluster.start_node(other)
+    assert wait_until(lambda: count(late, new) == 200, PATIENCE_S)
+    assert count(late, {"Authorization": "Bearer wrong"}) == 401
