@@ -13,6 +13,7 @@
 #include "common/json/json_writer.hpp"
 #include "core/cluster/database_info.hpp"
 #include "core/runtime/contention.hpp"
+#include "core/volumes/volume_step.hpp"
 #include "server/api/router.hpp"
 #include "server/api/web_socket_upgrade.hpp"
 #include "server/app/added_fields.hpp"
@@ -273,6 +274,13 @@ BodyPlan Api::route(HttpRequest& request) const {
   constexpr std::size_t kMaxSettingBodyBytes = 1024UL * 1024;
   if (body == RouteBody::json && request.path.starts_with("/v1/settings/"))
     return {.max_bytes = kMaxSettingBodyBytes};
+  // A host cannot split its commits or reports, and would end if one were refused.
+  constexpr std::size_t kMaxHostBodyBytes = volume::kMaxCommitBytes + 64UL * 1024;
+  if (request.path.starts_with("/v1/volume") || request.path.starts_with("/v1/mounts/")) {
+    const std::size_t needed = std::min<std::size_t>(kMaxHostBodyBytes, limits.body_memory_bytes);
+    if (body != RouteBody::none)
+      return {.max_bytes = std::max<std::size_t>(limits.body_bytes, needed)};
+  }
   const bool takes_lines = body == RouteBody::json_or_ndjson;
   return {.max_bytes = limits.body_bytes,
           .max_ndjson_bytes = takes_lines ? *limits.ingest_bytes : 0,

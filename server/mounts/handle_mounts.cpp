@@ -38,7 +38,9 @@ Result<DatabaseId> expect_volume_id(const JsonPointer& place, JsonValue& value) 
   return text ? parse_mount_id(*text, "/volume") : fail(text);
 }
 
-Result<MountReport> decode_mount_report(const JsonLimits& limits, const HttpRequest& request) {
+Result<MountReport> decode_mount_report(const HttpRequest& request) {
+  // No setting may end a lease.
+  const JsonLimits limits{.depth = 4, .values = 1'000};
   const Result<MountId> id = parse_mount_id(request.path_arguments.front(), "The id of a mount");
   if (!id) return fail(id);
   Result<JsonValue> json = read_json(request.body, limits);
@@ -117,7 +119,7 @@ HandlerResult get_mounts(const ClusterServices& services, const HttpRequest& req
 
 HandlerResult put_mount(const ClusterServices& services, const HttpRequest& request) {
   if (auto known = check_query_parameters(request, {}); !known) co_return fail(known);
-  Result<MountReport> report = decode_mount_report(services.limits.json, request);
+  Result<MountReport> report = decode_mount_report(request);
   if (!report) co_return fail(report);
   if (report->volume != 0 && report->mode == "standby") {
     const Result<void> allowed = co_await check_may_stand_by(services, request, report->volume);
