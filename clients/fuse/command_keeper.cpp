@@ -173,7 +173,8 @@ class CommandKeeper {
     } else if (order.kind == Order::queue_signal) {
       ::sigqueue(command_, order.signal, order.value);
     } else {
-      ::kill(order.kind == Order::signal_group ? -command_ : command_, order.signal);
+      ::kill(order.kind == Order::signal_group ? -command_ : command_,
+             order.signal == SIGTERM ? stop_.signal : order.signal);
     }
   }
 

@@ -57,7 +57,7 @@ class LeasedCommand {
   Result<std::optional<int>> poll();
   // After poll() has returned an exit code: how many descendants were still running then.
   std::size_t leftovers() const { return leftovers_; }
-  // Sends SIGTERM to the command alone.
+  // Sends the signal of its StopPolicy to the command alone.
   void terminate() const;
   // Sends SIGKILL to the command and all its descendants. Does not wait.
   void kill();

@@ -53,3 +53,44 @@ def test_the_log_says_why_a_daemon_is_killed(host):
     daemon = wait_command(owner)
     assert owner.wait_ended() == os.EX_OK and not is_alive(daemon)
     assert "the processes that it has left are killed: 1. If it becomes a daemon" in owner.log()
+
+
+# It ends only at SIGUSR1.
+DEAF = ["sh", "-c", "trap '' TERM; trap 'echo end > {dir}/diary; exit 3' USR1; sleep 1000 & echo running as $$.; wait"]
+
+
+@pytest.mark.parametrize("is_moved", [False, True])
+def test_another_signal_can_ask_the_command_to_end(cluster, name, host, standby, is_moved):
+    first = host("--stop-signal", "SIGUSR1", command=DEAF)
+    wait_command(first)
+    second = standby()
+    if is_moved:
+        quorate(cluster, "volume", "move", name)
+    else:
+        assert first.stop() == 3
+    assert second.wait_owner().shell("cat diary") == "end\n" and "killed" not in first.log()
+
+
+@pytest.mark.parametrize("is_moved", [False, True])
+@pytest.mark.parametrize("command", [DEAF, behind_script(command=DEAF)], ids=["itself", "a descendant"])
+def test_what_has_not_ended_in_time_is_killed(cluster, name, host, standby, command, is_moved):
+    first = host("--stop-timeout", "500ms", command=command)
+    deaf = wait_command(first)
+    second = standby()
+    if is_moved:
+        quorate(cluster, "volume", "move", name)
+    else:
+        assert first.stop(timeout_s=20) in (128 + signal.SIGKILL, 128 + signal.SIGTERM)
+    assert second.wait_owner() and not is_alive(deaf) and "killed" in first.log()
+
+
+@pytest.mark.parametrize(("flags", "text"), [
+    (["--stop-signal", "KILL"], "must be one of TERM, INT"),
+    (["--stop-timeout", "30"], "must have a unit"),
+    (["--stop-timeout", "2h"], "not in range"),
+    (["--health", "localhost:8000"], "must be a URL such as"),
+    (["--health", ""], "must be a URL such as"),
+])
+def test_a_wrong_option_is_refused(cluster, name, tmp_path, flags, text):
+    refused = quorate(cluster, "run", name, tmp_path / "data", *flags, "--", "true", check=False)
+    assert refused.returncode != 0 and text in refused.stderr and not (tmp_path / "data").exists()

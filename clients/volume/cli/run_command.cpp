@@ -7,6 +7,7 @@
 
 #include "clients/cpp/database_choice.hpp"
 #include "clients/cpp/duration_option.hpp"
+#include "clients/volume/cli/supervision_options.hpp"
 #include "clients/volume/host/host_process.hpp"
 #include "clients/volume/host/host_restart.hpp"
 #include "common/process/logging.hpp"
@@ -94,14 +95,16 @@ void add_run_command(CLI::App& app, std::function<int()>& chosen) {
   command.add_option("directory", flags->directory, "An empty directory. It is created if needed.")
       ->type_name("DIR")
       ->required();
-  command
-      .add_option("command", flags->host.command,
-                  "After --: a program to run while this host owns the volume. If it ends by "
-                  "itself, quorate exits with its code.")
-      ->type_name("COMMAND");
+  CLI::Option* const program =
+      command
+          .add_option("command", flags->host.command,
+                      "After --: a program to run while this host owns the volume. If it ends by "
+                      "itself, quorate exits with its code, unless it is to restart it.")
+          ->type_name("COMMAND");
   command.add_flag("--import", flags->host.imports,
                    "Copy the files of DIR into a new volume, verify them, and set the originals "
                    "aside. If DIR is empty, wait until the volume exists.");
+  volume::add_supervision_options(command, *program, flags->host.supervision);
   add_sync_options(command, *flags);
   command
       .add_option("--lease-ms", flags->lease_ms,

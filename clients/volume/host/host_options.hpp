@@ -4,6 +4,7 @@
 #include <filesystem>
 
 #include "clients/volume/host/response_relay.hpp"
+#include "clients/volume/host/supervised_command.hpp"
 
 namespace quorate::volume {
 
@@ -20,10 +21,12 @@ struct HostOptions {
   std::vector<std::string> local_patterns = {};
   // Empty to mount only.
   std::vector<std::string> command = {};
+  Supervision supervision = {};
   // Set if the working directory is in the volume, so that the command must enter it again.
   std::filesystem::path working_directory = {};
   // See StandbyOptions.
   bool yields = false;
+  FailureStreak failures = {};
 };
 
 }  // namespace quorate::volume

@@ -87,6 +87,10 @@ class HostProcess {
     return end;
   }
 
+  bool can_be_succeeded() const {
+    return has_successor(cluster_, link_->address(), lease_.owner().mount);
+  }
+
   OwnerNote note() const { return {cache_, options_.name}; }
 
   // The volume does not depend on it.
@@ -111,9 +115,7 @@ class HostProcess {
     if (auto kept = opening.keep_newer_files(note(), volume->state); !kept) return kept;
     follower_ = create_follower(cache_, link_.emplace(cluster_, volume->address));
     standby_.emplace(parts(), *follower_, standing);
-    watch_.emplace(lease_, application_.rounds(), [this] {
-      return has_successor(cluster_, link_->address(), lease_.owner().mount);
-    });
+    watch_.emplace(lease_, application_.rounds(), [this] { return can_be_succeeded(); });
     return opening.persist([this] { return lease_.start([this] { return describe(); }); });
   }
 
@@ -133,7 +135,7 @@ class HostProcess {
   ApiClient& server_;
   HostOptions options_;
   child::SignalRelay& signals_ = child::SignalRelay::of_process();
-  LocalApplication application_{options_};
+  LocalApplication application_{options_, [this] { return can_be_succeeded(); }};
   ClusterClient cluster_{*server_.nodes(), server_.options.authorization, signals_.is_cancelled()};
   mount::MountLease lease_{cluster_, options_.lease};
   VolumeCache cache_;

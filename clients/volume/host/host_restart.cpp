@@ -19,13 +19,16 @@ struct RestartHead {
   sigset_t first_blocked = {};
   std::array<char, 16> process_name = {};
   bool yields = false;
+  FailureStreak failures = {};
 };
 
 }  // namespace
 
 Result<void> restart_host(const HostOptions& options, const ClientOptions& client) {
   const child::SignalRelay& signals = child::SignalRelay::of_process();
-  RestartHead head{.first_blocked = signals.hold_for_exec(), .yields = options.yields};
+  RestartHead head{.first_blocked = signals.hold_for_exec(),
+                   .yields = options.yields,
+                   .failures = options.failures};
   if (signals.is_stop_requested() || signals.has_relayed_stop()) return {};
   ::prctl(PR_GET_NAME, head.process_name.data());
   std::string bytes(reinterpret_cast<const char*>(&head), sizeof(head));
@@ -62,6 +65,7 @@ Result<void> resume_host(HostOptions& options, ClientOptions& client) {
   }
   if (!file) return fail(ErrorCode::io_error, "Cannot read the state for standing by again.");
   options.yields = head.yields;
+  options.failures = head.failures;
   ::prctl(PR_SET_NAME, head.process_name.data());
   child::SignalRelay::of_process().set_first_blocked(head.first_blocked);
   return {};

@@ -4,6 +4,8 @@
 // Threads: that of the protocol. Calls return promptly, except for write_back() and unmount().
 #pragma once
 
+#include <spdlog/spdlog.h>
+
 #include <optional>
 #include <string>
 
@@ -11,8 +13,12 @@
 
 namespace quorate::volume {
 
-// From the request to end until the kill.
-inline constexpr std::chrono::seconds kMaxTerminationTime{30};
+inline constexpr std::chrono::milliseconds kDefaultStopTimeout{30'000};
+
+inline void warn_of_kill(std::chrono::milliseconds stop_timeout) {
+  spdlog::warn("The command has not ended {:g} s after it was asked to, so it is killed.",
+               std::chrono::duration<double>(stop_timeout).count());
+}
 
 class HostedApplication {
  public:
@@ -31,8 +37,12 @@ class HostedApplication {
   virtual Result<std::optional<int>> poll() = 0;
   // Called on any thread after each commit, so that held responses need not poll their gate.
   virtual void note_commit() {}
+  // Whether the command keeps failing, so that another host should try. It does not run then.
+  virtual bool gives_up() const { return false; }
   // Asks the command to end.
   virtual void terminate() = 0;
+  // From then until the kill.
+  virtual std::chrono::milliseconds stop_timeout() const { return kDefaultStopTimeout; }
   // Afterwards, none of its processes runs any more code. May be called at any time, and again.
   virtual void kill() = 0;
   // After kill(): whether they are gone, and so have closed their files.

@@ -16,6 +16,8 @@ namespace {
 constexpr std::chrono::seconds kWatchdogPause{1};
 constexpr std::chrono::seconds kMaxWriteBackTime{25};
 constexpr std::chrono::seconds kMaxKeeperExitTime{2};
+// If a commit takes longer, a failed health check may be the cluster's fault.
+constexpr std::chrono::seconds kPromptCommitTime{1};
 
 // A new volume takes the mode and owner of the directory that it covers, which may be private.
 Result<void> inherit_access(VolumeTree& tree, const std::filesystem::path& directory) {
@@ -42,7 +44,7 @@ Result<void> inherit_access(VolumeTree& tree, const std::filesystem::path& direc
 
 bool LocalApplication::poll_stop_request() {
   rounds_.beat();
-  command_.reap_others();
+  command_.process().reap_others();
   if (mount::Clock::now() >= next_report_) {
     manager_.report_status(status_);
     next_report_ = mount::Clock::now() + kWatchdogPause;
@@ -78,37 +80,31 @@ Result<void> LocalApplication::start(VolumeTree& tree, Shipper& shipper, Respons
   if (auto started = mappings_.emplace(*calls_).start(options_.directory); !started) return started;
   announce("Mounted on " + options_.directory.string());
   if (options_.command.empty()) return {};
+  const auto lease_left = [time_left] { return time_left() - child::kFreezeTime; };
+  const auto can_work = [lease_left, &shipper] {
+    return shipper.wait_for(shipper.request_commit(), kPromptCommitTime) &&
+           lease_left().count() > 0;
+  };
   return command_.start({.words = options_.command,
                          .open_files = open_files_,
-                         .lease_left = [time_left] { return time_left() - child::kFreezeTime; },
+                         .lease_left = lease_left,
                          .freezes = true,
-                         .stop = {.time = kMaxTerminationTime},
                          .fuse_device = mount_.device(),
-                         .directory = options_.working_directory});
+                         .directory = options_.working_directory},
+                        {.can_work = can_work, .has_successor = has_successor_});
 }
 
 Result<std::optional<int>> LocalApplication::poll() {
   if (mappings_) {
     if (auto tended = mappings_->tend(); !tended) return fail(tended);
   }
-  if (!command_.is_started()) {
+  if (options_.command.empty()) {
     if (is_terminated_ || signals_.is_stop_requested() || mount_.has_ended()) return EXIT_SUCCESS;
     return std::nullopt;
   }
-  if (mount_.has_ended()) {
-    spdlog::error("{} was unmounted, so the command is killed.", options_.directory.string());
-    return EXIT_FAILURE;
-  }
-  Result<std::optional<int>> code = command_.poll();
-  if (code && code->has_value() && command_.leftovers() > 0) {
-    spdlog::warn(
-        "The command has exited with {}, so the processes that it has left are killed: {}.{}",
-        **code, command_.leftovers(),
-        is_terminated_ || signals_.has_relayed_stop()
-            ? ""
-            : " If it becomes a daemon, give it its option to stay in the foreground.");
-  }
-  return code;
+  if (!mount_.has_ended()) return command_.poll();
+  spdlog::error("{} was unmounted, so the command is killed.", options_.directory.string());
+  return EXIT_FAILURE;
 }
 
 void LocalApplication::note_commit() {
@@ -118,7 +114,7 @@ void LocalApplication::note_commit() {
 
 void LocalApplication::terminate() {
   is_terminated_ = true;
-  if (command_.is_started()) command_.terminate();
+  if (!options_.command.empty()) command_.terminate();
 }
 
 Result<void> LocalApplication::write_back() {
@@ -136,7 +132,7 @@ void LocalApplication::close() {
     const MutexLock lock(relay_mutex_);
     relay_.reset();
   }
-  command_.wait(kMaxKeeperExitTime);
+  command_.process().wait(kMaxKeeperExitTime);
 }
 
 void LocalApplication::unmount() {

@@ -4,7 +4,6 @@
 // Threads: the main thread. It lives as long as the process.
 #pragma once
 
-#include "clients/fuse/leased_command.hpp"
 #include "clients/volume/host/host_options.hpp"
 #include "clients/volume/host/hosted_application.hpp"
 #include "clients/volume/kernel/mapping_writer.hpp"
@@ -17,8 +16,9 @@ namespace quorate::volume {
 
 class LocalApplication final : public HostedApplication {
  public:
-  // The options outlive it. Create it before any other thread.
-  explicit LocalApplication(const HostOptions& options) : options_(options) {}
+  // The options outlive it, and get the command's failures. Create it before any other thread.
+  LocalApplication(HostOptions& options, std::function<bool()> has_successor)
+      : options_(options), has_successor_(std::move(has_successor)) {}
 
   // It gets a beat from each poll_stop_request().
   StallWatch& rounds() { return rounds_; }
@@ -30,9 +30,11 @@ class LocalApplication final : public HostedApplication {
       EXCLUDES(relay_mutex_);
   Result<std::optional<int>> poll() override;
   void note_commit() override EXCLUDES(relay_mutex_);
+  bool gives_up() const override { return command_.gives_up(); }
   void terminate() override;
-  void kill() override { command_.kill(); }
-  bool is_gone() override { return command_.is_gone(); }
+  std::chrono::milliseconds stop_timeout() const override { return command_.stop_timeout(); }
+  void kill() override { command_.process().kill(); }
+  bool is_gone() override { return command_.process().is_gone(); }
   Result<void> write_back() override;
   bool has_responses() override EXCLUDES(relay_mutex_);
   void close() override EXCLUDES(relay_mutex_);
@@ -45,11 +47,12 @@ class LocalApplication final : public HostedApplication {
   void prepare_restart() const { ::setrlimit(RLIMIT_NOFILE, &open_files_); }
 
  private:
-  const HostOptions& options_;
+  HostOptions& options_;
+  const std::function<bool()> has_successor_;
   const ServiceManager manager_ = ServiceManager::take_from_environment();
   const rlimit open_files_ = child::raise_open_files();
   child::SignalRelay& signals_ = child::SignalRelay::of_process();
-  child::LeasedCommand command_{signals_};
+  SupervisedCommand command_{signals_, options_.supervision, options_.failures};
   std::optional<VolumeCalls> calls_;
   VolumeMount mount_;
   std::optional<MappingWriter> mappings_;

@@ -76,6 +76,7 @@ Result<OwnershipEnd> Ownership::supervise() {
       if (kill_at) break;
       return OwnershipEnd{.exit_code = **code};
     }
+    if (host_.application.gives_up()) break;
     if (permit_.is_valid() != was_valid) {
       was_valid = !was_valid;
       host_.application.announce(was_valid ? "Continuing. This host still owns the volume."
@@ -84,10 +85,9 @@ Result<OwnershipEnd> Ownership::supervise() {
     if (!kill_at && shipper_->state().is_move_requested) {
       host_.application.announce("Leaving the volume, for a move or a restore.");
       host_.application.terminate();
-      kill_at = mount::Clock::now() + kMaxTerminationTime;
+      kill_at = mount::Clock::now() + host_.application.stop_timeout();
     } else if (kill_at && mount::Clock::now() >= *kill_at) {
-      spdlog::warn("The command has not ended {} s after SIGTERM, so it is killed.",
-                   kMaxTerminationTime.count());
+      warn_of_kill(host_.application.stop_timeout());
       break;
     }
   }

@@ -1,0 +1,49 @@
+// The failures of a command on this host, since it last ran well. Each pause is a share of the
+// streak's age. So hosts that take turns slow down together, without knowing of each other.
+//
+// Times are by since_boot(). It is passed on as bytes when the host restarts.
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+
+namespace quorate::volume {
+
+class FailureStreak {
+ public:
+  using Millis = std::chrono::milliseconds;
+
+  // A command that has worked for so long ends the streak.
+  static constexpr Millis kLongestPause{60'000};
+
+  void add(Millis now, Millis worked_for) {
+    if (worked_for >= kLongestPause || now - last_at_ > kMemory) count_ = 0;
+    if (count_++ == 0) first_at_ = now;
+    last_at_ = now;
+  }
+
+  std::uint32_t count() const { return count_; }
+  // Before the next start, on this host or another.
+  Millis pause() const {
+    return std::clamp((last_at_ - first_at_) / kAgeShare, kShortestPause, kLongestPause);
+  }
+  // Whether another host should try now.
+  bool ends_turn() const { return count_ % kFailuresInTurn == 0; }
+  // Whether every host that could try has had its turn.
+  bool is_in_later_turn() const { return count_ > kFailuresInTurn; }
+
+ private:
+  static constexpr std::uint32_t kFailuresInTurn = 3;
+  static constexpr Millis kShortestPause{1'000};
+  // The longest pause is reached after three minutes.
+  static constexpr int kAgeShare = 3;
+  // Longer than the turns of the other hosts.
+  static constexpr Millis kMemory{30 * kLongestPause};
+
+  std::uint32_t count_ = 0;
+  Millis first_at_{0};
+  Millis last_at_{0};
+};
+
+}  // namespace quorate::volume

@@ -1,0 +1,52 @@
+// Judges one run of an application by its health checks.
+//
+// Threads: one at a time.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+
+namespace quorate::volume {
+
+class HealthRecord {
+ public:
+  using Millis = std::chrono::milliseconds;
+
+  enum class Check : std::uint8_t {
+    passed,
+    failed,
+    // It has failed while the application was frozen, or may have waited for the cluster.
+    excused,
+  };
+
+  // `time` has passed since the last check ended.
+  void add(Check check, Millis time) {
+    if (check == Check::passed) {
+      if (has_passed_) healthy_for_ += time;
+      has_passed_ = true;
+    }
+    if (check == Check::failed) {
+      failing_for_ += time;
+    } else if (has_passed_) {
+      failing_for_ = {};
+    }
+  }
+
+  bool has_passed() const { return has_passed_; }
+  Millis healthy_for() const { return healthy_for_; }
+  Millis failing_for() const { return failing_for_; }
+  bool is_unhealthy() const {
+    return failing_for_ >= (has_passed_ ? kMaxFailingTime : kMaxStartTime);
+  }
+
+ private:
+  static constexpr std::chrono::seconds kMaxFailingTime{15};
+  // It may be migrating its data.
+  static constexpr std::chrono::minutes kMaxStartTime{15};
+
+  bool has_passed_ = false;
+  Millis healthy_for_{0};
+  Millis failing_for_{0};
+};
+
+}  // namespace quorate::volume

@@ -1,0 +1,120 @@
+#include "clients/volume/host/supervised_command.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <cstdlib>
+#include <utility>
+
+#include "clients/fuse/lease_clock.hpp"
+
+namespace quorate::volume {
+namespace {
+
+// As a shell reports SIGKILL.
+constexpr int kKilledCode = 128 + SIGKILL;
+
+std::int64_t whole_seconds(std::chrono::milliseconds time) {
+  return std::chrono::round<std::chrono::seconds>(time).count();
+}
+
+}  // namespace
+
+Result<void> SupervisedCommand::start(child::CommandOptions options, Surroundings surroundings) {
+  options_ = std::move(options);
+  options_.stop = {.signal = supervision_.stop_signal, .time = stop_timeout()};
+  surroundings_ = std::move(surroundings);
+  return run();
+}
+
+Result<void> SupervisedCommand::run() {
+  if (auto started = process_.start(options_); !started) return started;
+  started_at_ = SteadyTime::clock::now();
+  if (!supervision_.health_url.empty())
+    health_ = std::make_unique<HealthCheck>(supervision_.health_url, surroundings_.can_work);
+  return {};
+}
+
+bool SupervisedCommand::is_asked_to_end() const {
+  return is_terminated_ || signals_.has_relayed_stop() || signals_.is_stop_requested();
+}
+
+// Many programs take a second signal as an order to skip their clean-up.
+void SupervisedCommand::terminate() {
+  is_terminated_ = true;
+  if (!restart_at_ && !kill_at_) process_.terminate();
+}
+
+Result<std::optional<int>> SupervisedCommand::poll() {
+  if (restart_at_) return restart_when_due();
+  Result<std::optional<int>> code = process_.poll();
+  if (!code || (!code->has_value() && watch_running())) return code;
+  if (code->has_value()) {
+    report_exit(**code, is_asked_to_end() || kill_at_.has_value());
+  } else {
+    warn_of_kill(stop_timeout());
+  }
+  if (!supervision_.restarts || is_asked_to_end()) return code->value_or(kKilledCode);
+  plan_restart();
+  return std::nullopt;
+}
+
+bool SupervisedCommand::watch_running() {
+  const SteadyTime now = SteadyTime::clock::now();
+  if (kill_at_) return now < *kill_at_;
+  if (is_asked_to_end()) {
+    // A move has its own time.
+    if (supervision_.stop_timeout && !is_terminated_) kill_at_ = now + stop_timeout();
+  } else if (health_ && health_->record().is_unhealthy()) {
+    spdlog::warn("The application has failed its health checks for {} s, so it is stopped. {}",
+                 whole_seconds(health_->record().failing_for()), health_->failure());
+    process_.terminate();
+    kill_at_ = now + stop_timeout();
+  }
+  return true;
+}
+
+void SupervisedCommand::report_exit(int code, bool was_expected) const {
+  if (process_.leftovers() > 0) {
+    spdlog::warn(
+        "The command has exited with {}, so the processes that it has left are killed: {}.{}", code,
+        process_.leftovers(),
+        was_expected ? ""
+                     : " If it becomes a daemon, give it its option to stay in the foreground.");
+  } else if (!was_expected) {
+    spdlog::log(code == 0 ? spdlog::level::info : spdlog::level::warn,
+                "The command has exited with {}.", code);
+  }
+}
+
+// The volume stays mounted meanwhile, so that its files can be mended.
+void SupervisedCommand::plan_restart() {
+  process_.kill();
+  const SteadyTime now = SteadyTime::clock::now();
+  failures_.add(child::since_boot(),
+                health_ ? health_->record().healthy_for()
+                        : std::chrono::floor<std::chrono::milliseconds>(now - started_at_));
+  health_.reset();
+  kill_at_.reset();
+  restart_at_ = now + failures_.pause();
+  spdlog::warn(
+      "Failures in a row on this host: {}.{} The next start is in {} s.", failures_.count(),
+      failures_.is_in_later_turn() ? " No host has kept it running, so they slow down." : "",
+      whole_seconds(failures_.pause()));
+}
+
+Result<std::optional<int>> SupervisedCommand::restart_when_due() {
+  if (is_asked_to_end()) return EXIT_SUCCESS;
+  if (gives_up_ || SteadyTime::clock::now() < restart_at_ || !process_.is_gone())
+    return std::nullopt;
+  if (failures_.ends_turn() && surroundings_.has_successor()) {
+    spdlog::warn("Leaving the volume, so that another host tries the command.");
+    gives_up_ = true;
+    return std::nullopt;
+  }
+  process_.wait({});
+  restart_at_.reset();
+  if (auto started = run(); !started) return fail(started);
+  return std::nullopt;
+}
+
+}  // namespace quorate::volume
