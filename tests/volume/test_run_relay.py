@@ -173,3 +173,11 @@ def test_only_the_owner_listens(cluster, name, host, standby, ports):
     ports.listener.close()
     with pytest.raises(ConnectionResetError):
         ports.dial("::1").recv(1)
+
+
+@pytest.mark.parametrize(("address", "flags", "warns"), [("", [], True), ("127.0.0.1:", [], False),
+                                                          ("", ["--proxy-protocol"], False)])
+def test_the_log_warns_that_clients_come_from_loopback(cluster, host, address, flags, warns):
+    public, private = free_ports(cluster)
+    owner = host("--port", f"{address}{public}:{private}", *flags)
+    assert (f"Every client of port {public} reaches the application from loopback" in owner.log()) == warns

@@ -1,5 +1,7 @@
 #include "clients/volume/cli/run_command.hpp"
 
+#include <spdlog/spdlog.h>
+
 #include <CLI/CLI.hpp>
 
 #include <memory>
@@ -25,6 +27,17 @@ struct RunFlags : ServerFlags {
   std::uint32_t lease_ms = mount::kDefaultLease.count();
 };
 
+void warn_of_trust_in_loopback(const volume::RelayOptions& relay) {
+  if (relay.has_proxy_protocol) return;
+  for (const volume::RelayedPort& port : relay.ports) {
+    if (port.host.starts_with("127.") || port.host == "::1") continue;
+    spdlog::warn(
+        "Every client of port {} reaches the application from loopback. Make sure that it "
+        "asks those for a login: PostgreSQL and Redis may not.",
+        port.public_port);
+  }
+}
+
 int run_as_host(RunFlags& flags) {
   volume::HostOptions& options = flags.host;
   options.directory = flags.directory;
@@ -44,6 +57,7 @@ int run_as_host(RunFlags& flags) {
   if (!ports) return report_failure(ports.error().message);
   options.relay.ports = std::move(*ports);
   set_up_logging("info", "text");
+  if (!volume::is_restarted_host()) warn_of_trust_in_loopback(options.relay);
   volume::run_host(flags.server, std::move(options));
 }
 
