@@ -113,6 +113,15 @@ def test_a_move_ends_the_command_and_keeps_its_mapped_pages(cluster, name, host,
     assert first.wait_standby().stop() == 0
 
 
+def test_a_move_finds_the_standby_right_after_an_election(cluster, name, host, standby):
+    host()
+    second = standby()
+    leader = cluster.leader()
+    assert leader.request("POST", "/v1/cluster/leader", {"node": cluster.others(leader)[0].id}).ok
+    quorate(cluster, "volume", "move", name)
+    second.wait_owner()
+
+
 def test_a_move_does_not_wait_for_the_unmount(cluster, name, host, standby, tmp_path):
     """The kernel takes a second to drop some gigabytes of cached files."""
     slow, gate = tmp_path / "fusermount3", tmp_path / "gate"

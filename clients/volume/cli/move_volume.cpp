@@ -14,6 +14,8 @@ namespace {
 // For the owner's command to end, or else the longest lease.
 constexpr std::chrono::seconds kMovePatience{120};
 constexpr std::chrono::milliseconds kMovePollPause{50};
+// A new leader knows a standby only from its next report.
+constexpr std::chrono::seconds kReportPatience{2};
 
 }  // namespace
 
@@ -24,7 +26,11 @@ Result<void> move_volume(VolumeCall& call, const FoundVolume& volume) {
   const PageOwner& former = volume.state.owner;
   if (volume.state.is_importing) return refuse("is being imported.");
   if (former.mount == 0) return refuse("has no owner. Start `quorate run` on a host.");
-  const Result<LiveHosts> hosts = find_live_hosts(call);
+  Result<LiveHosts> hosts;
+  poll_until(SteadyTime::clock::now() + kReportPatience, kMovePollPause, [&] {
+    hosts = find_live_hosts(call);
+    return !hosts || !hosts->standbys.empty();
+  });
   if (!hosts) return fail(hosts);
   if (hosts->standbys.empty())
     return refuse("has no standby. Start `quorate run` on another host.");
