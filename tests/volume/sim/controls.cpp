@@ -68,7 +68,7 @@ constexpr auto kControls = std::to_array<Control>({
     {VolumeRule::commit_before_thaw, "commit_before_thaw", "stalled takeover", "write", 48737},
     {VolumeRule::ship_before_release, "ship_before_release", "move", "write", 1102},
     {VolumeRule::hold_responses, "hold_responses", "killed host", "fsync", 627},
-    {VolumeRule::respond_under_lease, "respond_under_lease", "paused host", "fsync", 51137},
+    {VolumeRule::respond_under_lease, "respond_under_lease", "paused host", "fsync", 70761},
 });
 
 }  // namespace
