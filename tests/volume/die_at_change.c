@@ -1,6 +1,6 @@
 // A library for LD_PRELOAD that kills the process just before the write or unlink that DIE_AT_CHANGE counts, from the
 // time at which the program sets that variable.
-#define _GNU_SOURCE
+#define _GNU_SOURCE  // NOLINT(bugprone-reserved-identifier): the C library asks for it
 #include <dlfcn.h>
 #include <signal.h>
 #include <stdlib.h>

@@ -49,7 +49,8 @@ def test_a_stop_without_a_command_keeps_all_mapped_pages(cluster, host, connect,
     mapper.run("os.unlink('removed'); os.rename('below', 'moved')",
                f"for path in {paths}: globals()[path][:] = b'x' * {size}")
     assert first.stop() == 0 and not first.is_mounted()
-    assert host().python("print(*(open(path).read().count('x') for path in ('one', 'moved/two')))") == f"{size} {size}\n"
+    counts = host().python("print(*(open(path).read().count('x') for path in ('one', 'moved/two')))")
+    assert counts == f"{size} {size}\n"
 
 
 def test_a_host_does_not_continue_without_its_helper(host):

@@ -50,7 +50,8 @@ print(json.dumps([[count(path) for path in sorted(glob.glob(f"cut{number}/*.db")
 def test_each_database_is_sound_wherever_it_is_opened(cluster, name, host, tmp_path, place, mode):
     first = host("--local", "local*")
     path = {"local": "cut{}/local.db", "replicated": "cut{}/first.db", "outside": tmp_path / "{}.db"}[place]
-    first.python(CUT_COMMITS, path, mode, LD_PRELOAD=str(library_of(pathlib.Path(__file__).with_name("die_at_change.c"))))
+    killer = library_of(pathlib.Path(__file__).with_name("die_at_change.c"))
+    first.python(CUT_COMMITS, path, mode, LD_PRELOAD=str(killer))
     quorate(cluster, "volume", "export", name, tmp_path / "export")
     kill_and_release(cluster, first)
     first.close()
