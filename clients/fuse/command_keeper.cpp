@@ -7,6 +7,7 @@
 #include <sys/timerfd.h>
 #include <sys/wait.h>
 
+#include <algorithm>
 #include <array>
 #include <cstdlib>
 #include <iostream>
@@ -160,16 +161,19 @@ class CommandKeeper {
     return has_terminal(from) && ::tcsetpgrp(terminal_.descriptor(), to) == 0;
   }
 
-  static bool is_stop_request(int signal) { return signal == SIGTERM || signal == SIGINT; }
-
   void deliver(const KeeperOrder& order) {
     using Order = KeeperOrder::Kind;
     // Its id may belong to another process by now.
     if (exit_code_) return;
-    if (is_stop_request(order.signal)) leftovers_end_ = since_boot() + stop_.time;
+    if (order.signal == SIGTERM || order.signal == SIGINT)
+      leftovers_end_ = since_boot() + stop_.time;
+    last_signal_ = order.signal;
     if (order.signal == SIGCONT) {
       if (is_interactive()) move_terminal(holder_group_, command_);
       ::kill(-command_, SIGCONT);
+    } else if (order.signal == SIGTERM && stop_.signal == SIGINT) {
+      // A shell leaves this one to the program that it waits for, as after Ctrl-C.
+      has_interrupted_group_ = ::kill(-command_, SIGINT) == 0;
     } else if (order.kind == Order::queue_signal) {
       ::sigqueue(command_, order.signal, order.value);
     } else {
@@ -205,13 +209,17 @@ class CommandKeeper {
 
   void follow_end(int status) {
     exit_code_ = WIFEXITED(status) ? WEXITSTATUS(status) : kFirstSignalCode + WTERMSIG(status);
-    // Ctrl-C and `kill` reach the command without us.
-    if (WIFSIGNALED(status) && is_stop_request(WTERMSIG(status)) && !leftovers_end_)
+    // A script also ends at a signal that was meant for its application. And a terminal or `kill`
+    // reaches it without us.
+    const std::array asking{last_signal_, SIGHUP, SIGINT, SIGQUIT, SIGTERM};
+    if (WIFSIGNALED(status) && std::ranges::count(asking, WTERMSIG(status)) > 0 && !leftovers_end_)
       leftovers_end_ = since_boot() + stop_.time;
     if (!has_time_left()) return;
     wake_holder();
-    for (const pid_t process : living_descendants_of(::getpid()))
-      has_signalled_leftovers_ |= ::kill(process, stop_.signal) == 0;
+    for (const pid_t process : living_descendants_of(::getpid())) {
+      const bool has_got_it = has_interrupted_group_ && ::getpgid(process) == command_;
+      has_signalled_leftovers_ |= has_got_it || ::kill(process, stop_.signal) == 0;
+    }
   }
 
   bool has_time_left() const { return leftovers_end_ && since_boot() < *leftovers_end_; }
@@ -277,6 +285,8 @@ class CommandKeeper {
   // Set by a request to stop.
   std::optional<std::chrono::milliseconds> leftovers_end_;
   std::optional<int> exit_code_;
+  int last_signal_ = 0;
+  bool has_interrupted_group_ = false;
   bool has_signalled_leftovers_ = false;
 };
 

@@ -10,12 +10,12 @@ from volumes import is_alive, quorate
 
 # It keeps its data in memory, and takes a while to save them.
 SAVER = python_command("""
-signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM])
+signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM, signal.SIGINT])
 print(f"running as {os.getpid()}.")
-signal.sigwait([signal.SIGTERM])
+signal.sigwait([signal.SIGTERM, signal.SIGINT])
 time.sleep(0.3)
 with open("saved", "a") as file:
-    file.write("data")
+    file.write("asked twice" if signal.sigpending() else "data")
 """)
 SCRIPTS = {
     "without exec": "{}; echo unreachable",
@@ -30,16 +30,17 @@ def behind_script(form="without exec", command=SAVER):
     return ["sh", "-c", SCRIPTS[form].format(shlex.join(command))]
 
 
-@pytest.mark.parametrize("form", SCRIPTS)
-def test_a_move_lets_the_descendants_of_a_script_end_in_order(cluster, name, host, standby, form):
-    first = host(command=behind_script(form))
+@pytest.mark.parametrize(("form", "stop"), [*((form, "TERM") for form in SCRIPTS), ("without exec", "INT"),
+                                            ("in the background", "INT"), ("in a session of its own", "INT")])
+def test_a_move_lets_the_descendants_of_a_script_end_in_order(cluster, name, host, standby, form, stop):
+    first = host("--stop-signal", stop, command=behind_script(form))
     wait_command(first)
     second = standby()
     quorate(cluster, "volume", "move", name)
     assert second.wait_owner().shell("cat saved") == "data" and "killed" not in first.log()
 
 
-@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT])
+@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT, signal.SIGHUP, signal.SIGUSR1])
 def test_a_stop_lets_the_descendants_of_a_script_end_in_order(host, number):
     first = host(command=behind_script("in the background"))
     wait_command(first)

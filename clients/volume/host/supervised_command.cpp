@@ -78,8 +78,9 @@ void SupervisedCommand::report_exit(int code, bool was_expected) const {
     spdlog::warn(
         "The command has exited with {}, so the processes that it has left are killed: {}.{}", code,
         process_.leftovers(),
-        was_expected ? ""
-                     : " If it becomes a daemon, give it its option to stay in the foreground.");
+        was_expected || code != 0
+            ? ""
+            : " If it becomes a daemon, give it its option to stay in the foreground.");
   } else if (!was_expected) {
     spdlog::log(code == 0 ? spdlog::level::info : spdlog::level::warn,
                 "The command has exited with {}.", code);
