@@ -87,7 +87,9 @@ def test_what_has_not_ended_in_time_is_killed(cluster, name, host, standby, comm
 
 @pytest.mark.parametrize(("flags", "text"), [
     (["--stop-signal", "KILL"], "must be one of TERM, INT"),
-    (["--stop-timeout", "30"], "must have a unit"),
+    (["--stop-timeout", "30"], "with a unit"),
+    (["--stop-timeout", "abc"], "with a unit"),
+    (["--health", "http://127.0.0.1:99999/"], "must be a URL such as"),
     (["--stop-timeout", "2h"], "not in range"),
     (["--health", "localhost:8000"], "must be a URL such as"),
     (["--health", ""], "must be a URL such as"),

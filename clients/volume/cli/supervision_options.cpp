@@ -34,7 +34,9 @@ std::string to_stop_signal(std::string& text) {
 
 // Docker's option counts seconds, and Quorate's others milliseconds.
 std::string lack_of_unit(const std::string& text) {
-  return std::ranges::any_of(text, is_letter) ? "" : "must have a unit, such as 30s or 2m";
+  const bool is_duration =
+      std::ranges::any_of(text, is_letter) && parse_duration(text, DurationUnit::milliseconds);
+  return is_duration ? "" : "must be a duration with a unit, such as 30s or 2m";
 }
 
 }  // namespace

@@ -1,8 +1,10 @@
 #include "clients/volume/host/health_check.hpp"
 
+#include <curl/curl.h>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <memory>
 #include <utility>
 
 #include "common/http/http_fetch.hpp"
@@ -19,11 +21,11 @@ constexpr long kFirstErrorStatus = 400;
 }  // namespace
 
 std::string health_url_problem(const std::string& url) {
-  const std::size_t scheme =
-      url.starts_with("http://") || url.starts_with("https://") ? url.find("//") : 0;
-  const bool has_host = scheme != 0 && url.size() > scheme + 2 && url[scheme + 2] != '/';
-  const auto is_blank = [](unsigned char each) { return each <= ' '; };
-  if (has_host && std::ranges::none_of(url, is_blank)) return {};
+  const std::unique_ptr<CURLU, void (*)(CURLU*)> parsed(::curl_url(), ::curl_url_cleanup);
+  const bool is_http = url.starts_with("http://") || url.starts_with("https://");
+  if (is_http && !url.contains(":///") &&
+      ::curl_url_set(parsed.get(), CURLUPART_URL, url.c_str(), 0) == CURLUE_OK)
+    return {};
   return "must be a URL such as http://127.0.0.1:8000/health";
 }
 
