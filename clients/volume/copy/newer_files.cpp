@@ -72,6 +72,7 @@ Result<NewerFiles> set_aside_newer_files(const OwnerNote& note,
   if (!saved) return fail(saved);
   if (auto synced = sync_directory(cache.path); !synced) return fail(synced);
   note.remove();
+  if (!kept.has_names) std::filesystem::remove(kept.directory / kOwnerNoteName, ignored);
   return kept;
 }
 

@@ -8,8 +8,6 @@
 namespace quorate::volume {
 namespace {
 
-// It lies among the cache's files, whose scan deletes it.
-constexpr const char* kOwnerNoteName = "owner";
 constexpr std::uint8_t kOwnerNoteFormat = 1;
 constexpr std::size_t kMaxOwnerNoteHeadBytes = 4'096;
 

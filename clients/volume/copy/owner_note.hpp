@@ -14,6 +14,9 @@
 
 namespace quorate::volume {
 
+// It lies among the cache's files, whose scan deletes it.
+inline constexpr const char* kOwnerNoteName = "owner";
+
 class OwnerNote {
  public:
   OwnerNote(VolumeCache cache, std::string volume)

@@ -68,8 +68,9 @@ Result<FoundVolume> VolumeOpening::find_or_create() const {
                 "The volume " + held +
                     " was deleted, this login has no access to it, or this is another cluster. If "
                     "it was deleted, restore it with `quorate db create " +
-                    held + " --from " + held + " --at TIME`, or remove the cache " +
-                    options_.cache.string() + " to start with an empty volume.");
+                    held + " --from " + held +
+                    " --at TIME`. To start with an empty volume, name another --cache: " +
+                    options_.cache.string() + " may have the only copy of the files.");
   }
   Result<FoundVolume> found = options_.imports ? wait_for_import() : find(true);
   if (!found) return found;
