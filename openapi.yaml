@@ -8523,7 +8523,7 @@ components:
           description: The age of the oldest change that it may not have sent or fetched.
         is_silent:
           type: boolean
-          description: Whether it has not reported for 2 s.
+          description: Whether it has not reported for 2 s, or never to this leader.
     VolumeInfo:
       type: object
       description: A volume. It has either `error` or all other fields.

@@ -10,9 +10,6 @@
 namespace quorate {
 namespace {
 
-// A running mount reports more than twice a second.
-constexpr std::int64_t kSilentMountMs = 2'000;
-
 // A mount that restarts gets a new id, and the leader remembers its former one for a while.
 void drop_replaced_mounts(std::vector<MountReport>& mounts) {
   const auto place = [](const MountReport& mount) {

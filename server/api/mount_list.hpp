@@ -16,6 +16,9 @@ namespace quorate {
 inline constexpr std::array<std::string_view, 4> kMountModes{"shared", "read_only", "exclusive",
                                                              "standby"};
 
+// A running mount reports more than twice a second.
+inline constexpr std::int64_t kSilentMountMs = 2'000;
+
 // Whether it has missed several reports.
 bool is_silent(const MountReport& mount);
 

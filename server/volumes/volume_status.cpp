@@ -17,9 +17,10 @@ boost::asio::awaitable<VolumeStatus> read_volume_status(const ServedDatabase& se
   VolumeStatus status{.name = served.name, .id = served.access.id, .state = std::move(state)};
   if (!status.state) co_return status;
   const PageOwner& owner = status.state->owner;
+  // Without a report, nothing says that it runs, however new the leader is.
   if (owner.mount != 0)
     status.owner =
-        MountReport{.id = owner.mount, .host = owner.host, .silent_ms = reports.others_silent_ms};
+        MountReport{.id = owner.mount, .host = owner.host, .silent_ms = kSilentMountMs + 1};
   for (MountReport& host : reports_of(reports, status.id)) {
     if (host.id == owner.mount) {
       status.owner = std::move(host);

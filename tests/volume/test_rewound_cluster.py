@@ -133,3 +133,9 @@ def test_nothing_is_set_aside_without_need(cluster, name, host, is_killed):
         assert owner.stop() == 0
         restore()
     assert not directories_set_aside(owner.start())
+
+
+def test_an_owner_that_is_gone_is_silent_at_the_first_look(cluster, name, host):
+    host().kill()
+    cluster.stop()
+    assert cluster.start().leader().request("GET", f"/db/{name}/v1/volume").json()["owner"]["is_silent"]
