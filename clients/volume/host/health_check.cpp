@@ -1,10 +1,9 @@
 #include "clients/volume/host/health_check.hpp"
 
-#include <curl/curl.h>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
-#include <memory>
+#include <boost/url/parse.hpp>
 #include <utility>
 
 #include "common/http/http_fetch.hpp"
@@ -21,10 +20,10 @@ constexpr long kFirstErrorStatus = 400;
 }  // namespace
 
 std::string health_url_problem(const std::string& url) {
-  const std::unique_ptr<CURLU, void (*)(CURLU*)> parsed(::curl_url(), ::curl_url_cleanup);
-  const bool is_http = url.starts_with("http://") || url.starts_with("https://");
-  if (is_http && !url.contains(":///") &&
-      ::curl_url_set(parsed.get(), CURLUPART_URL, url.c_str(), 0) == CURLUE_OK)
+  const auto parsed = boost::urls::parse_uri(url);
+  // The number is 0 if it is out of range.
+  if (parsed && (parsed->scheme() == "http" || parsed->scheme() == "https") &&
+      !parsed->encoded_host().empty() && (!parsed->has_port() || parsed->port_number() != 0))
     return {};
   return "must be a URL such as http://127.0.0.1:8000/health";
 }
