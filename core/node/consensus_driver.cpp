@@ -19,7 +19,10 @@ ConsensusDriver::ConsensusDriver(Options options, StoredLog stored)
       raft_(options_.raft, std::move(stored), options_.log, options_.applied),
       commit_(options_.applied),
       delivered_(options_.delivered.value_or(options_.applied)),
-      room_(options_.log) {}
+      room_(options_.log) {
+  // A lane may open before the first run, and must know that entries are still to come.
+  view_.last_index = raft_.log().last_index();
+}
 
 void ConsensusDriver::start() {
   options_.executor.post([this] { run(); });

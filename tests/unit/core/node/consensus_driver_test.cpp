@@ -70,6 +70,17 @@ Entry entry_at(Index index) {
 
 }  // namespace
 
+TEST_CASE_FIXTURE(StartedFollower, "the view has the end of the log before the first run") {
+  REQUIRE(around.write({.append = {entry_at(1), entry_at(2)}}));
+  const ConsensusDriver restarted{{.raft = {.id = "b"},
+                                   .executor = executor,
+                                   .transport = around,
+                                   .log = around,
+                                   .listener = around},
+                                  around.load().value()};
+  CHECK(restarted.view().last_index == 2);
+}
+
 TEST_CASE_FIXTURE(
     StartedFollower,
     "what is decided is delivered before the next entries are waited for on the disk") {
