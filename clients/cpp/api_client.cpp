@@ -302,6 +302,18 @@ Result<JsonTree> ApiClient::learn_nodes() {
   if (!cluster) return cluster;
   if (!cluster->contains("nodes") || !cluster->contains("leader"))
     return fail(ErrorCode::io_error, url() + " is no Quorate server.");
+  if (!cluster->at("leader").is_null()) return cluster;
+  const std::string first = nodes_->current();
+  std::vector<std::string> others = nodes_->members().given();
+  std::erase(others, first);
+  if (others.empty()) return cluster;
+  for (const std::string& other : nodes_->responding(std::move(others))) {
+    nodes_->prefer(other);
+    Result<JsonTree> seen = send("GET", "/v1/cluster");
+    if (seen && seen->contains("nodes") && seen->value("leader", JsonTree()).is_string())
+      return seen;
+  }
+  nodes_->prefer(first);
   return cluster;
 }
 

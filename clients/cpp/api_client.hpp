@@ -61,7 +61,7 @@ class ApiClient {
   // repeated only if no response has begun. Errors: those of NodeReply.
   Result<FetchedResponse> transfer(NodeRequest request);
 
-  // Returns what GET /v1/cluster does.
+  // Returns what GET /v1/cluster does. It turns to another given URL if only that knows a leader.
   Result<JsonTree> learn_nodes();
   // Returns the part of `options.url` that may choose a database, or an empty text. Unless it is
   // empty, the URL that a node advertises may lead to other data, and must not be used. It may ask

@@ -50,7 +50,13 @@ void DbNode::read_index(std::int64_t deadline_us,
 }
 
 ClusterStatus DbNode::status() const {
-  return status_of(publisher_.view(), id(), node_.timing());
+  NodeView view = publisher_.view();
+  // It hears nothing from the others then, and they have long elected a leader.
+  if (is_log_stalled()) {
+    view.leadership = {.term = view.leadership.term};
+    view.detail = "Its log does not respond. Its disk may hang.";
+  }
+  return status_of(view, id(), node_.timing());
 }
 
 NodeCounts DbNode::counts() const {

@@ -4,7 +4,9 @@ import time
 
 import pytest
 from chaos.shim import ShimControl, compile_shim
-from processes import Cluster, wait_until
+from processes import BINARY, Cluster, wait_until
+
+from tests.harness.commands import run
 
 MAX_GAP_S = 30  # it takes about 7; a busy machine may need longer
 WRITE = "INSERT INTO item (writer) VALUES ('{}')"
@@ -50,6 +52,21 @@ def test_a_leader_whose_disk_hangs_is_replaced(make_cluster, files):
     leader.shim.heal_hang()
     cluster.wait_ready()
     cluster.check_equal()
+
+
+def test_the_status_does_not_blame_the_others_for_a_log_that_hangs(make_cluster):
+    cluster = make_cluster()
+    leader = cluster.leader()
+    leader.must_write("CREATE TABLE item (id INTEGER PRIMARY KEY, writer)")
+    leader.shim.hang(leader.volume.path / "data.db-log")
+    leader.write(WRITE.format("hanging"), timeout_ms=2_000)
+    assert wait_until(lambda: leader.status()["leader"] is None, MAX_GAP_S)
+    states = {node["id"]: node["state"] for node in leader.status()["nodes"]}
+    assert [states[node.id] for node in cluster.others(leader)] == ["unknown"] * 2
+    cluster.wait_writable(cluster.others(leader)[0], WRITE.format("other"))
+    urls = ",".join(node.url for node in (leader, *cluster.others(leader)))
+    shown = run(BINARY, "status", "--url", urls, status=None).stdout
+    assert "led by" in shown and f"led by {leader.id}" not in shown, shown
 
 
 def write_to_shop(node, sql, **fields):
