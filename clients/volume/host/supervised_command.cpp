@@ -98,8 +98,9 @@ void SupervisedCommand::plan_restart() {
   kill_at_.reset();
   restart_at_ = now + failures_.pause();
   spdlog::warn(
-      "Failures in a row on this host: {}.{} The next start is in {} s.", failures_.count(),
-      failures_.is_in_later_turn() ? " No host has kept it running, so they slow down." : "",
+      "Failures in a row on this host: {}.{} The next start, here or on a standby, is in {} s.",
+      failures_.count(),
+      failures_.is_in_later_turn() ? " No host has kept it running, so the pauses grow." : "",
       whole_seconds(failures_.pause()));
 }
 
