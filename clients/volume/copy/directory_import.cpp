@@ -5,6 +5,7 @@
 
 #include "clients/volume/copy/copy_shipper.hpp"
 #include "clients/volume/copy/import_check.hpp"
+#include "clients/volume/copy/newer_files.hpp"
 #include "clients/volume/copy/originals.hpp"
 #include "clients/volume/copy/tree_filling.hpp"
 #include "clients/volume/copy/volume_hold.hpp"
@@ -34,6 +35,8 @@ Result<void> copy_and_verify(const ClusterClient& cluster, const FoundVolume& vo
                              const SourceTree& source, const ImportOptions& options) {
   const Result<VolumeCache> cache = VolumeCache::open(options.cache, options.directory);
   if (!cache) return fail(cache);
+  const OwnerNote note(*cache, options.name);
+  if (auto kept = keep_newer_files(note, volume.state, false); !kept) return kept;
   VolumeHold hold(cluster, volume.address, options.lease);
   if (auto started = hold.start(options.directory); !started) return started;
   if (auto taken = take_for_import(hold, volume); !taken) return taken;

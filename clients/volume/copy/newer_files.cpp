@@ -1,6 +1,7 @@
 #include "clients/volume/copy/newer_files.hpp"
 
 #include <fmt/chrono.h>
+#include <spdlog/spdlog.h>
 
 #include "clients/volume/copy/detached_tree.hpp"
 #include "clients/volume/copy/tree_saving.hpp"
@@ -54,26 +55,45 @@ Result<void> move_numbered_files(const VolumeCache& cache, const std::filesystem
   return {};
 }
 
-}  // namespace
-
-Result<NewerFiles> set_aside_newer_files(const OwnerNote& note,
-                                         const std::atomic<bool>& is_cancelled) {
+Result<void> set_aside_newer_files(const OwnerNote& note, const std::atomic<bool>& is_cancelled) {
   const VolumeCache& cache = note.cache();
   const std::filesystem::path work = cache.path / "incomplete-set-aside";
   std::error_code ignored;
   std::filesystem::remove_all(work, ignored);
   Result<std::unique_ptr<TreeReplica>> replica = note.read_replica();
   if (!replica) return fail(replica);
-  NewerFiles kept{.directory = unused_aside_path(cache), .has_names = *replica != nullptr};
+  const std::filesystem::path directory = unused_aside_path(cache);
+  const bool has_names = *replica != nullptr;
   const Result<void> saved =
-      kept.has_names ? save_newer_tree(std::move(*replica), work, kept.directory, is_cancelled)
-                     : move_numbered_files(cache, kept.directory);
+      has_names ? save_newer_tree(std::move(*replica), work, directory, is_cancelled)
+                : move_numbered_files(cache, directory);
   std::filesystem::remove_all(work, ignored);
-  if (!saved) return fail(saved);
-  if (auto synced = sync_directory(cache.path); !synced) return fail(synced);
+  if (!saved) return saved;
+  spdlog::warn(
+      "This host's former files may be newer than the volume. They are now in {}{}. Delete that "
+      "directory when you no longer need it.",
+      directory.string(),
+      has_names ? "" : ", under numbers, because the host could not note their names");
+  return sync_directory(cache.path);
+}
+
+}  // namespace
+
+Result<void> keep_newer_files(const OwnerNote& note, const VolumeState& state,
+                              const std::atomic<bool>& is_cancelled) {
+  if (note.is_ahead_of(state)) {
+    spdlog::info("The volume was restored while this host owned it. Setting its files aside.");
+    if (const Result<void> kept = set_aside_newer_files(note, is_cancelled); !kept) {
+      return fail(
+          kept.error().code,
+          "The cache " + note.cache().path.string() +
+              " may have newer files than the restored volume, and they cannot be set aside. " +
+              kept.error().message +
+              " Mend that and start the host again, or name another cache with --cache.");
+    }
+  }
   note.remove();
-  if (!kept.has_names) std::filesystem::remove(kept.directory / kOwnerNoteName, ignored);
-  return kept;
+  return {};
 }
 
 }  // namespace quorate::volume

@@ -30,7 +30,7 @@ bool get_noted_rows(Decoder& in, VolumeState state, TreeReplica& replica) {
 }  // namespace
 
 std::filesystem::path OwnerNote::path() const {
-  return cache_.files() / kOwnerNoteName;
+  return cache_.path / "owner";
 }
 
 // Like the files that it describes, it is not flushed.
@@ -84,7 +84,7 @@ Result<std::unique_ptr<TreeReplica>> OwnerNote::read_replica() const {
   const std::optional<VolumeState> state = get_head(in);
   if (!state || !Decoder(in).get_bool()) return nullptr;
   auto replica = std::make_unique<TreeReplica>(cache_);
-  CacheScan scan(replica->blocks, kOwnerNoteName);
+  CacheScan scan(replica->blocks);
   for (Result<bool> is_scanned = false; !*is_scanned;) {
     is_scanned = scan.advance();
     if (!is_scanned) return fail(is_scanned);

@@ -1,6 +1,6 @@
 // What an owner leaves in its cache, unless the cluster confirms its orderly end: how far the
 // volume had got, and if possible the names of the files. If the cluster is restored from an older
-// backup, that cache has the only copy of the newest files. A follower deletes the note.
+// backup, that cache has the only copy of the newest files. Remove the note before they change.
 //
 // Threads: one at a time. Errors: io_error, disk_full.
 #pragma once
@@ -13,9 +13,6 @@
 #include "core/data/bytes.hpp"
 
 namespace quorate::volume {
-
-// It lies among the cache's files, whose scan deletes it.
-inline constexpr const char* kOwnerNoteName = "owner";
 
 class OwnerNote {
  public:

@@ -1,7 +1,5 @@
 #include "clients/volume/host/volume_opening.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <cstdlib>
 #include <fstream>
 
@@ -81,29 +79,12 @@ Result<FoundVolume> VolumeOpening::find_or_create() const {
 
 Result<void> VolumeOpening::keep_newer_files(const OwnerNote& note,
                                              const VolumeState& state) const {
-  if (!note.is_ahead_of(state)) return {};
-  application_.announce(
-      "The volume was restored while this host owned it. Setting its files aside.");
   std::atomic<bool> is_cancelled = false;
   const std::jthread watch = repeat_in_background([&](const std::stop_token&) {
     is_cancelled = application_.poll_stop_request();
     return mount::Clock::now() + kOpeningPause;
   });
-  const Result<NewerFiles> kept = set_aside_newer_files(note, is_cancelled);
-  if (!kept) {
-    return fail(
-        kept.error().code,
-        "The cache " + options_.cache.string() +
-            " may have newer files than the restored volume, and they cannot be set aside. " +
-            kept.error().message +
-            " Mend that and start the host again, or name another cache with --cache.");
-  }
-  spdlog::warn(
-      "This host's former files may be newer than the volume. They are now in {}{}. Delete that "
-      "directory when you no longer need it.",
-      kept->directory.string(),
-      kept->has_names ? "" : ", under numbers, because the host could not note their names");
-  return {};
+  return volume::keep_newer_files(note, state, is_cancelled);
 }
 
 Result<void> VolumeOpening::persist(const std::function<Result<void>()>& attempt) const {

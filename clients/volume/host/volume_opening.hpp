@@ -26,7 +26,7 @@ class VolumeOpening {
   Result<void> import_files(ApiClient& server) const;
   // Does not create a volume that this cache has held, or one that another host is to import.
   Result<FoundVolume> find_or_create() const;
-  // Does nothing unless the cache has files that the volume has lost. It must precede the follower.
+  // See newer_files.hpp. A request to stop cancels it.
   Result<void> keep_newer_files(const OwnerNote& note, const VolumeState& state) const;
   // Repeats the attempt while its error may pass.
   Result<void> persist(const std::function<Result<void>()>& attempt) const;

@@ -29,7 +29,6 @@ Result<bool> CacheScan::advance() {
 
 void CacheScan::open_file(const std::filesystem::directory_entry& entry, std::error_code& error) {
   const std::string name = entry.path().filename().string();
-  if (name == spared_) return;
   const std::optional<InodeId> inode = whole_number<InodeId>(name);
   if (inode && std::to_string(*inode) == name && entry.is_regular_file(error) &&
       entry.file_size(error) <= kMaxFileBytes) {

@@ -6,8 +6,6 @@
 
 #include <filesystem>
 #include <optional>
-#include <string>
-#include <utility>
 
 #include "clients/volume/tree/cached_blocks.hpp"
 
@@ -15,9 +13,7 @@ namespace quorate::volume {
 
 class CacheScan {
  public:
-  // A file with the name `spared` stays.
-  explicit CacheScan(CachedBlocks& blocks, std::string spared = {})
-      : blocks_(blocks), spared_(std::move(spared)) {}
+  explicit CacheScan(CachedBlocks& blocks) : blocks_(blocks) {}
 
   // Does a bounded part, and returns true at the end. Error: io_error.
   Result<bool> advance();
@@ -27,7 +23,6 @@ class CacheScan {
   void read_chunk();
 
   CachedBlocks& blocks_;
-  const std::string spared_;
   std::optional<std::filesystem::directory_iterator> entries_;
   std::optional<File> file_;
   BlockPlace place_;
