@@ -9,9 +9,9 @@ Result<std::optional<Compatibility>> compat_release() {
   const std::string_view release = variable == nullptr ? "" : variable;
   const std::optional<Compatibility> named = parse_compatibility(release);
   if (release.empty() || named >= Compatibility::v0_2) return named;
-  return fail(
-      ErrorCode::malformed_request,
-      "QUORATE_COMPAT must be 0.2, 0.3, 0.4, 0.5 or empty, not \"" + std::string(release) + "\".");
+  return fail(ErrorCode::malformed_request,
+              "QUORATE_COMPAT must be 0.2, 0.3, 0.4, 0.5, 0.6 or empty, not \"" +
+                  std::string(release) + "\".");
 }
 
 CsvOptions default_csv_options(Compatibility release) {

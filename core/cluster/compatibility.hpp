@@ -10,9 +10,9 @@
 namespace quorate {
 
 // The numbers are the minor versions.
-enum class Compatibility : std::uint8_t { v0_1 = 1, v0_2 = 2, v0_3 = 3, v0_4 = 4, v0_5 = 5 };
+enum class Compatibility : std::uint8_t { v0_1 = 1, v0_2, v0_3, v0_4, v0_5, v0_6 };
 
-inline constexpr Compatibility kNewestCompatibility = Compatibility::v0_5;
+inline constexpr Compatibility kNewestCompatibility = Compatibility::v0_6;
 
 // Returns a text such as "0.4".
 inline std::string to_string(Compatibility release) {

@@ -48,7 +48,7 @@ def test_a_strict_client_gets_the_fields_of_the_release(node):
     cases = [("GET /v1/cluster", "/v1/cluster", None), ("GET /v1/tables", "/v1/tables", None),
              ("GET /v1/tables/{table}", "/db/main/v1/tables/child", None), ("GET /v1/databases", "/v1/databases", None),
              ("problem", "/v1/transactions", duplicate), ("problem", "/db/absent/v1/tables", None)]
-    for release in [*ADDED, "0.5"]:
+    for release in [*ADDED, "0.6"]:
         follow(node, release)
         hidden = set()
         for name, path, body in cases:
@@ -56,7 +56,7 @@ def test_a_strict_client_gets_the_fields_of_the_release(node):
             expected = names(whole, ADDED.get(release, {}).get(name))
             assert names(send(node, STRICT, path, body).json()) == expected, (release, path)
             hidden |= names(whole) - expected
-        assert ("/settings" in hidden) == (release != "0.5")
+        assert ("/settings" in hidden) == (release < "0.5")
         assert ("/reason" in hidden) == (release < "0.4")
         assert ({"/constraint", "/nodes/version", "/tables/columns/references"} <= hidden) == (release == "0.1")
 
