@@ -9160,7 +9160,7 @@ components:
         reason:
           description: |
             Why not: `stopping`, `node_unavailable`, `behind`, `no_leader`, `leader_silent`, `upgrading`, `no_majority`,
-            `node_required`, `last_copy` or `disk_full`. Later releases may add reasons.
+            `node_required`, `last_copy`, `missing_link` or `disk_full`. Later releases may add reasons.
           type: string
         detail:
           description: The same for people.
@@ -9253,6 +9253,10 @@ components:
           description: |
             Why it is not running. The leader says here if the copies of the nodes differ and no majority agrees: which
             nodes and tables differ, and at which index that was found.
+        missing_links:
+          type: array
+          items: {type: string}
+          description: The nodes that it cannot reach, although the leader reaches both. Absent if there are none.
         url:
           type: string
           description: Where its process serves clients, if that is another one.

@@ -93,6 +93,8 @@ struct NodeStatus {
   std::uint64_t disk_free_bytes = 0;
   // Time since the leader last heard from it; nullopt for the leader itself.
   std::optional<std::int64_t> last_contact_ms = {};
+  // The nodes that it cannot reach, although the leader reaches both.
+  std::vector<std::string> missing_links = {};
 };
 
 // The continuous backup, as the process that keeps it sees it. Times are in milliseconds since

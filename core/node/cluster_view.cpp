@@ -101,6 +101,22 @@ NodeStatus status_of_member(const Member& member, const NodeView& view, const No
   return node;
 }
 
+// One connection serves both directions, so a link counts only if both of its ends miss it.
+void note_missing_links(ClusterStatus& status, const NodeView& view) {
+  const auto misses = [&view](const NodeStatus& node, const NodeStatus& other) {
+    const auto report = view.reports.find(node.id);
+    return node.state != "unreachable" && report != view.reports.end() &&
+           std::ranges::count(report->second.unreached, other.id) != 0;
+  };
+  for (NodeStatus& node : status.nodes) {
+    for (const NodeStatus& other : status.nodes) {
+      if (!misses(node, other) || !misses(other, node)) continue;
+      node.missing_links.push_back(other.id);
+      add_detail(node, "It cannot reach " + other.id + ".");
+    }
+  }
+}
+
 }  // namespace
 
 ClusterStatus status_of(const NodeView& view, const NodeId& viewer, const Timing& timing) {
@@ -115,6 +131,7 @@ ClusterStatus status_of(const NodeView& view, const NodeId& viewer, const Timing
   if (const auto backup = backup_report().load()) status.backup = *backup;
   for (const Member& member : view.membership.members)
     status.nodes.push_back(status_of_member(member, view, viewer, timing));
+  note_missing_links(status, view);
   return status;
 }
 

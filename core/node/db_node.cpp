@@ -359,6 +359,8 @@ std::optional<Error> DbNode::write_refusal() const {
 
 void DbNode::publish() {
   const bool lacks = lanes_.lacks_since_us().has_value();
+  std::vector<NodeId> unreached = links_.look(cluster_.membership, id(), node_.now_us(),
+                                              [this](const NodeId& to) { return reaches(to); });
   publisher_.publish({.durable = lanes_.durable(),
                       .state = health_.state(),
                       .is_short_of_space = space_.is_short(),
@@ -371,7 +373,8 @@ void DbNode::publish() {
                       .version = kVersion,
                       .refuses_entries = space_.is_behind(),
                       .fetches_databases = lanes_.is_fetching() || !health_.is_running(),
-                      .lacks_databases = lacks},
+                      .lacks_databases = lacks,
+                      .unreached = std::move(unreached)},
                      write_refusal());
 }
 

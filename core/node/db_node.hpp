@@ -12,6 +12,7 @@
 #include "core/host/space_keeper.hpp"
 #include "core/lanes/lanes.hpp"
 #include "core/node/call_handler.hpp"
+#include "core/node/link_watch.hpp"
 #include "core/node/log_compactor.hpp"
 #include "core/node/log_scrubber.hpp"
 #include "core/node/node_options.hpp"
@@ -175,6 +176,7 @@ class DbNode final : public MessageReceiver,
   std::atomic<bool> has_stalled_lane_ = false;
   // Used only on the consensus thread.
   std::int64_t lanes_checked_us_ = 0;
+  LinkWatch links_;
   ViewPublisher publisher_;
   NodeReads reads_;
   LogCompactor compactor_;

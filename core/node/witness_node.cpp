@@ -56,8 +56,12 @@ void WitnessNode::sweep() {
 
 void WitnessNode::report(const ConsensusDriver::View& view) {
   const NodeId& leader = view.leadership.leader;
-  if (leader.empty() || leader == id()) return;
   AppliedReport report{.version = kVersion};
+  if (view.membership) {
+    report.unreached = links_.look(*view.membership, id(), options_.consensus.now_us(),
+                                   [this](const NodeId& to) { return reaches(to); });
+  }
+  if (leader.empty() || leader == id()) return;
   if (options_.space != nullptr) {
     report.is_short_of_space = options_.space->is_short() || view.refuses_entries;
     report.free_bytes = options_.space->free_bytes();

@@ -10,6 +10,7 @@
 #include <memory>
 
 #include "core/cluster/cluster_config.hpp"
+#include "core/node/link_watch.hpp"
 #include "core/node/node.hpp"
 #include "core/node/removal_check.hpp"
 #include "core/storage/space_reserve.hpp"
@@ -79,6 +80,7 @@ class WitnessNode final : public MessageReceiver, public Node, private Consensus
   std::unique_ptr<ConsensusDriver> driver_;
   std::shared_ptr<Outbox> outbox_;
   std::optional<RemovalCheck> removal_;
+  LinkWatch links_;
   std::atomic<bool> down_ = false;
 };
 

@@ -95,6 +95,8 @@ struct AppliedReport {
   bool lacks_databases = false;
   // Like `knows_databases`.
   bool knows_state = true;
+  // See LinkWatch. Earlier releases name none.
+  std::vector<NodeId> unreached = {};
 };
 
 // From the leader to a data node whose copy differs from the majority's: re-sync from a snapshot.

@@ -8,7 +8,7 @@
 
 namespace quorate {
 
-const WireVersions kWireVersions{.oldest = 13, .newest = 21};
+const WireVersions kWireVersions{.oldest = 13, .newest = 22};
 
 // The order of a struct's fields is its wire format. To add a field, increase kWireVersions.newest,
 // and visit the field only if visit.version() is high enough. Drop what only older releases than
@@ -116,8 +116,10 @@ void fields(auto& visit, Like<AppliedReport> auto& m) {
   if constexpr (!std::is_const_v<std::remove_reference_t<decltype(m)>>)
     m.knows_state = visit.version() >= kVersionOfVolumes;
   if (visit.version() >= 20) {
-    return visit(m.is_stopping, m.refuses_entries, m.knows_databases, m.fetches_databases,
-                 m.lacks_databases);
+    visit(m.is_stopping, m.refuses_entries, m.knows_databases, m.fetches_databases,
+          m.lacks_databases);
+    if (visit.version() >= kVersionOfHealth) visit.nodes(m.unreached);
+    return;
   }
   // Earlier releases say it only in words.
   if constexpr (!std::is_const_v<std::remove_reference_t<decltype(m)>>) {
@@ -288,6 +290,7 @@ void fields(auto& visit, Like<NodeStatus> auto& m) {
   visit(m.role, m.preferred_leader, m.state, m.detail, m.url, m.peer, m.instance, m.out, m.engine,
         m.version);
   visit(m.match_index, m.applied_index, m.lag, m.digest, m.disk_free_bytes, m.last_contact_ms);
+  if (visit.version() >= kVersionOfHealth) visit.nodes(m.missing_links);
 }
 void fields(auto& visit, Like<BackupReport> auto& m) {
   visit(m.index, m.complete_ms, m.due_ms, m.failure, m.checked_ms, m.checked_index,

@@ -168,6 +168,8 @@ void append_cluster(std::string& out, const ClusterStatus& cluster,
          [](const NodeStatus& node) { return node.state == "running" ? 1 : 0; });
   append("quorate_cluster_node_lag_entries", "Decided entries that the node has not applied.",
          [](const NodeStatus& node) { return node.lag; });
+  append("quorate_cluster_node_missing_links", "Running nodes that this one cannot reach.",
+         [](const NodeStatus& node) { return node.missing_links.size(); });
 }
 
 void append_health(std::string& out, const Health& health) {

@@ -61,6 +61,27 @@ Verdict judge_nodes(const ClusterStatus& status, CommitRules rules, Counts count
   return {};
 }
 
+// A leader needs a link to each node of its majority.
+template <typename Counts>
+Verdict judge_links(const ClusterStatus& status, Counts counts) {
+  const std::ptrdiff_t voters = std::ranges::count_if(status.nodes, is_voter);
+  std::string detail;
+  for (const NodeStatus& node : status.nodes) {
+    if (!is_data_voter(node) || !counts(node)) continue;
+    std::ptrdiff_t reached = 0;
+    for (const NodeStatus& other : status.nodes) {
+      if (!is_voter(other) || !counts(other)) continue;
+      if (std::ranges::count(node.missing_links, other.id) == 0) {
+        ++reached;
+      } else {
+        detail = "The others could not elect a leader: " + node.id + " cannot reach " + other.id;
+      }
+    }
+    if (reached > voters / 2) return {};
+  }
+  return {.reason = HealthReason::missing_link, .detail = detail + "."};
+}
+
 HealthReason reason_of_refusal(ErrorCode code) {
   if (code == ErrorCode::disk_full) return HealthReason::disk_full;
   return code == ErrorCode::not_supported ? HealthReason::upgrading : HealthReason::node_required;
@@ -89,7 +110,7 @@ Verdict safe_to_stop(const ClusterStatus& status, CommitRules rules,
   const auto has_data = [&](const NodeStatus& node) {
     return is_data_voter(node) && remains(node);
   };
-  if (std::ranges::any_of(status.nodes, has_data)) return {};
+  if (std::ranges::any_of(status.nodes, has_data)) return judge_links(status, remains);
   return {.reason = HealthReason::last_copy, .detail = "No other running node has the data."};
 }
 

@@ -14,6 +14,7 @@ std::string_view to_string(HealthReason reason) {
     case HealthReason::no_majority: return "no_majority";
     case HealthReason::node_required: return "node_required";
     case HealthReason::last_copy: return "last_copy";
+    case HealthReason::missing_link: return "missing_link";
     case HealthReason::disk_full: return "disk_full";
   }
   return "none";

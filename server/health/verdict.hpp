@@ -27,6 +27,8 @@ enum class HealthReason : std::uint8_t {
   node_required,
   // No other running node has the data.
   last_copy,
+  // Enough nodes run, but they cannot reach each other.
+  missing_link,
   disk_full,
 };
 

@@ -172,3 +172,22 @@ tests:
         exp_samples:
           - {labels: '{alertname="QuorateBackupUnconfigured"}', value: 1}
           - {labels: '{alertname="QuorateBackupGone"}', value: 1}
+
+  - name: two followers cannot reach each other, and later a disk is full
+    interval: 1m
+    input_series:
+      - {series: 'quorate_node_leads{job="quorate", instance="a", node="n1"}', values: 1x20}
+      - {series: 'quorate_can_commit{job="quorate", instance="a"}', values: 1x10 0x10}
+      - {series: 'quorate_cluster_node_missing_links{job="quorate", instance="a", node="n1"}', values: 0x20}
+      - {series: 'quorate_cluster_node_missing_links{job="quorate", instance="a", node="n2"}', values: 1x8 0x12}
+    promql_expr_test:
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 7m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateLinkMissing", alertstate="firing", job="quorate", node="n2", severity="critical"}'
+            value: 1
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 14m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateCannotCommit", alertstate="firing", job="quorate", severity="critical"}'
+            value: 1

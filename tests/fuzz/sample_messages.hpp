@@ -156,7 +156,8 @@ inline std::vector<MessageBody> sample_node_bodies() {
                     .engine = "e",
                     .engine_version = "v",
                     .api_url = "u",
-                    .version = "0.2.0"},
+                    .version = "0.2.0",
+                    .unreached = {"n2"}},
       CompactBelow{.index = 77},
       ContentReport{.token = 1, .index = 2, .chain = {3, 4}, .content = sample_content()},
       ContentReport{

@@ -150,6 +150,11 @@ bool serves_with_all_nodes(const JsonTree& cluster) {
          });
 }
 
+bool has_all_links(const JsonTree& cluster) {
+  return std::ranges::none_of(cluster["nodes"],
+                              [](const JsonTree& node) { return node.contains("missing_links"); });
+}
+
 // A status has the health of the node that sends it, and the user has asked about the given ones.
 Result<JsonTree> ask_given_node_first(ApiClient& server) {
   if (const auto nodes = server.nodes();
@@ -200,9 +205,9 @@ int show_status(Flags& flags) {
       if (volumes && !volumes->empty()) std::cout << volume_table(*volumes) << std::flush;
     }
     if (!flags.watches) {
-      const bool is_healthy =
-          is_whole && (flags.wait_s != 0 || (has_sound_backup(*cluster) &&
-                                             setting_remarks(*cluster, "problems").empty()));
+      const bool is_healthy = is_whole && (flags.wait_s != 0 ||
+                                           (has_sound_backup(*cluster) && has_all_links(*cluster) &&
+                                            setting_remarks(*cluster, "problems").empty()));
       return is_healthy ? EXIT_SUCCESS : EXIT_FAILURE;
     }
     std::this_thread::sleep_for(kInterval);

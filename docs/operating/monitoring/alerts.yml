@@ -36,6 +36,16 @@ groups:
             down and check the network between them; /readyz of each process says what it lacks. If a majority is lost
             for good, follow docs/operating/recovery.md.
 
+      - alert: QuorateCannotCommit
+        expr: max by (job) (quorate_can_commit) == 0 and on (job) quorate_node_leads == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.job }} has a leader, but cannot commit"
+          description: >-
+            Writes fail. `quorate status` says why: a disk may be full, or dual_write may require a node that is down.
+
       - alert: QuorateServerErrors
         expr: |
           sum by (job) (rate(quorate_http_requests_total{status="5xx", route!~"/readyz|/healthz|/metrics"}[5m]))
@@ -69,6 +79,17 @@ groups:
             state. If it is unreachable, start it with its usual command: it catches up by itself. If it is failed or
             quarantined, its log says why, and docs/operating/recovery.md what to do. If it is repairing or installing, it is
             copying the data from another node: wait.
+
+      - alert: QuorateLinkMissing
+        expr: max by (job, node) (quorate_cluster_node_missing_links) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: Node {{ $labels.node }} of {{ $labels.job }} cannot reach another node
+          description: >-
+            Both reach the leader, but may be unable to elect the next one. `quorate status` names the link. Let every
+            node reach the peer port of every other.
 
       - alert: QuorateDiskAlmostFull
         expr: quorate_node_disk_free_bytes < 2 * 1024 ^ 3

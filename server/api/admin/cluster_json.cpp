@@ -34,6 +34,7 @@ JsonTree to_json(const NodeStatus& node, bool legacy_roles) {
   add_known("digest", node.digest);
   if (node.disk_free_bytes != 0) json["disk_free_bytes"] = node.disk_free_bytes;
   if (node.last_contact_ms) json["last_contact_ms"] = *node.last_contact_ms;
+  if (!node.missing_links.empty()) json["missing_links"] = node.missing_links;
   json["preferred_master"] = node.preferred_leader;
   return json;
 }
@@ -117,6 +118,7 @@ Health health_for_tenant(Health health) {
     node.detail.clear();
     node.digest.clear();
     node.peer.clear();
+    node.missing_links.clear();
     node.disk_free_bytes = 0;
   }
   health.safe_to_stop_node.clear();

@@ -33,6 +33,19 @@ TEST_CASE("learners do not count, and witnesses keep no data") {
   CHECK(safe_to_stop(status, {}, {"n1"}).reason == HealthReason::last_copy);
 }
 
+TEST_CASE("a node is safe to stop only if the others have the links to elect a leader") {
+  ClusterStatus status = healthy_cluster("witness");
+  status.nodes[1].missing_links = {"n3"};
+  status.nodes[2].missing_links = {"n2"};
+  CHECK(can_commit(status, {}).is_ok());
+  CHECK(safe_to_stop(status, {}, {"n2"}).is_ok());
+  const Verdict verdict = safe_to_stop(status, {}, {"n1"});
+  CHECK(verdict.reason == HealthReason::missing_link);
+  CHECK(verdict.detail.contains("n2 cannot reach n3"));
+  status.nodes.push_back({.id = "n4", .role = "follower", .state = "running"});
+  CHECK(safe_to_stop(status, {}, {"n1"}).is_ok());
+}
+
 TEST_CASE("dual_write requires every data node, unless it degrades") {
   ClusterStatus status = healthy_cluster("witness");
   status.mode = ConsistencyMode::dual_write;
