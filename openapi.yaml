@@ -8443,6 +8443,13 @@ components:
           type: string
           pattern: '^[0-9A-Fa-f]{16}$'
           description: For a host of a volume, that database's id, which is not 0. It is then listed with the volume.
+        application:
+          allOf:
+            - $ref: '#/components/schemas/VolumeApplication'
+          description: If it has `failures`, a host that is `leaving` still counts for the volume's health for a minute.
+        is_cache_full:
+          type: boolean
+          description: The disk of the host's cache is full.
     MountReceipt:
       type: object
       description: The response to a mount's report.
@@ -8524,9 +8531,33 @@ components:
         is_silent:
           type: boolean
           description: Whether it has not reported for 2 s, or never to this leader.
+        application:
+          allOf:
+            - $ref: '#/components/schemas/VolumeApplication'
+          description: Absent for a standby, a host without a command, and one of an earlier release.
+    VolumeApplication:
+      type: object
+      description: The command of a volume's owner.
+      properties:
+        state:
+          type: string
+          description: |
+            `starting`, `running`, `unhealthy` or `exited`. With `--health`, it is `starting` until a check has passed.
+            Later releases may add states.
+        exit_code:
+          type: integer
+          minimum: 0
+          maximum: 255
+          description: Of its last failure.
+        failures:
+          type: integer
+          format: int64
+          minimum: 0
+          maximum: 4294967295
+          description: How often it has failed in a row on this host. A minute of work ends the series.
     VolumeInfo:
       type: object
-      description: A volume. It has either `error` or all other fields.
+      description: A volume. It has either `error` and `health`, or all other fields.
       required: [name, id]
       properties:
         name:
@@ -8568,6 +8599,14 @@ components:
           items:
             $ref: '#/components/schemas/VolumeHost'
           description: Those that have reported within the last minute.
+        health:
+          allOf:
+            - $ref: '#/components/schemas/Verdict'
+          description: Whether its application serves. A volume without hosts is stopped, and passes.
+        warnings:
+          type: array
+          items: {type: string}
+          description: For people, what could stop it.
     VolumePage:
       type: object
       description: Some of the volumes.
@@ -9160,7 +9199,8 @@ components:
         reason:
           description: |
             Why not: `stopping`, `node_unavailable`, `behind`, `no_leader`, `leader_silent`, `upgrading`, `no_majority`,
-            `node_required`, `last_copy`, `missing_link` or `disk_full`. Later releases may add reasons.
+            `node_required`, `last_copy`, `missing_link` or `disk_full`. For a volume: `unreadable`, `no_owner`,
+            `owner_stalled`, `application_starting`, `application_unhealthy` or `application_failing`. Later releases may add reasons.
           type: string
         detail:
           description: The same for people.

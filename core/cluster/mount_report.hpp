@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "core/cluster/application_report.hpp"
 #include "core/cluster/database_id.hpp"
 
 namespace quorate {
@@ -37,6 +38,11 @@ struct MountReport {
   // Not 0 for a host of this volume, which is "exclusive" or "standby". Its lag is the age of what
   // it has not sent or fetched yet.
   DatabaseId volume = 0;
+  ApplicationReport application = {};
+  bool is_cache_full = false;
+
+  // Such a report stays listed for a minute, since its host is often just started again.
+  bool is_of_failed_host() const { return is_leaving && application.failures != 0; }
 };
 
 struct MountList {

@@ -1,6 +1,7 @@
 #include "core/node/mount_table.hpp"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 namespace quorate {
@@ -23,8 +24,11 @@ Result<MountList> MountTable::serve(MountsCall call, Term term, std::int64_t now
   MountList list{.others_silent_ms = silent_ms(since_us_)};
   const auto [first, end] =
       call.id == 0 ? std::pair(mounts_.begin(), mounts_.end()) : mounts_.equal_range(call.id);
-  for (auto mount = first; mount != end; ++mount)
+  for (auto mount = first; mount != end; ++mount) {
+    // It has no lease any more.
+    if (call.id != 0 && mount->second.report.is_leaving) continue;
     list.mounts.emplace_back(mount->second.report).silent_ms = silent_ms(mount->second.at_us);
+  }
   return list;
 }
 
@@ -33,7 +37,11 @@ Result<void> MountTable::record(MountReport report, std::int64_t now_us) {
   if (known != mounts_.end() && known->second.report.user != report.user)
     return fail(ErrorCode::not_permitted, "That id belongs to the mount of another user.");
   if (report.is_leaving) {
-    mounts_.erase(report.id);
+    if (known != mounts_.end() && report.is_of_failed_host()) {
+      keep_failed(std::move(report), now_us);
+    } else {
+      mounts_.erase(report.id);
+    }
     return {};
   }
   if (known == mounts_.end()) {
@@ -46,6 +54,24 @@ Result<void> MountTable::record(MountReport report, std::int64_t now_us) {
   Heard& heard = mounts_[report.id];
   heard = {.report = std::move(report), .at_us = std::max(heard.at_us, now_us)};
   return {};
+}
+
+// It replaces the host's former process, so a loop of restarts takes one place.
+void MountTable::keep_failed(MountReport report, std::int64_t now_us) {
+  const auto place = [](const MountReport& each) {
+    return std::tie(each.is_leaving, each.volume, each.user, each.host, each.directory);
+  };
+  forget_silent(now_us);
+  const auto former = std::ranges::find_if(
+      mounts_, [&](const auto& each) { return place(each.second.report) == place(report); });
+  if (former != mounts_.end()) {
+    if (former->first == report.id) return;
+    std::uint32_t& failures = report.application.failures;
+    failures = std::max(failures, former->second.report.application.failures + 1);
+    mounts_.erase(former);
+  }
+  const MountId id = report.id;
+  mounts_[id] = {.report = std::move(report), .at_us = now_us};
 }
 
 void MountTable::forget_silent(std::int64_t now_us) {

@@ -30,6 +30,7 @@ class MountTable {
   };
 
   Result<void> record(MountReport report, std::int64_t now_us);
+  void keep_failed(MountReport report, std::int64_t now_us);
   void forget_silent(std::int64_t now_us);
 
   // Guards everything below.

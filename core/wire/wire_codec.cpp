@@ -211,10 +211,14 @@ void fields(auto& visit, Like<DatabasesCall> auto& m) {
   visit(m.filter.name, m.filter.after, m.filter.limit, m.filter.ids);
   if (visit.version() >= kVersionOfVolumes) visit(m.filter.only_volumes);
 }
+void fields(auto& visit, Like<ApplicationReport> auto& m) {
+  visit(m.state, m.exit_code, m.failures);
+}
 void fields(auto& visit, Like<MountReport> auto& m) {
   visit(m.id, m.user, m.host, m.directory, m.mode, m.databases, m.lag_ms, m.locks, m.is_leaving,
         m.silent_ms);
   if (visit.version() >= kVersionOfVolumes) visit(m.volume);
+  if (visit.version() >= kVersionOfHealth) visit(m.application, m.is_cache_full);
 }
 void fields(auto& visit, Like<MountsCall> auto& m) {
   visit(m.report, m.id);

@@ -52,6 +52,9 @@ inline constexpr NodeState kLast<NodeState> = NodeState::removed;
 template <>
 inline constexpr KeyState::State kLast<KeyState::State> = KeyState::State::aborted;
 template <>
+inline constexpr ApplicationReport::State kLast<ApplicationReport::State> =
+    ApplicationReport::State::exited;
+template <>
 inline constexpr Outcome kLast<Outcome> = Outcome::unknown;
 
 class Writer {

@@ -53,7 +53,7 @@ boost::asio::awaitable<Result<std::vector<MountReport>>> list_mounts(
 std::vector<MountReport> reports_of(const MountList& list, DatabaseId volume) {
   std::vector<MountReport> mounts;
   for (const MountReport& mount : list.mounts) {
-    if (mount.volume == volume) mounts.push_back(mount);
+    if (mount.volume == volume && !mount.is_leaving) mounts.push_back(mount);
   }
   drop_replaced_mounts(mounts);
   // The leader takes a lock back unless it is renewed.

@@ -6,7 +6,8 @@ import { formatBytes } from "./values.js";
 /**
  * @typedef {{ id: string, host: string, directory: string, lag_ms: number, is_silent: boolean }} Host
  * @typedef {{ name: string, id: string, error?: string, files: number, bytes: number, max_bytes: number | null,
- *             is_importing: boolean, is_move_requested: boolean, owner: Host | null, standbys: Host[] }} Volume
+ *             is_importing: boolean, is_move_requested: boolean, owner: Host | null, standbys: Host[],
+ *             health: { ok: boolean, reason?: string, detail?: string }, warnings: string[] }} Volume
  */
 
 /** @param {{ hosts: Host[] }} props */
@@ -20,8 +21,9 @@ function Hosts({ hosts }) {
 
 /** @param {Volume} volume */
 function stateOf(volume) {
-  if (!volume.owner) return { text: "no owner", tone: "is-bad" };
-  if (volume.owner.is_silent) return { text: "owner is silent", tone: "is-bad" };
+  if (volume.owner?.is_silent) return { text: "owner is silent", tone: "is-bad" };
+  if (!volume.health.ok) return { text: (volume.health.reason ?? "").replace("_", " "), tone: "is-bad" };
+  if (!volume.owner) return { text: "no owner", tone: "" };
   if (volume.is_importing) return { text: "importing", tone: "is-good" };
   return { text: volume.is_move_requested ? "moving" : "running", tone: "is-good" };
 }
@@ -40,6 +42,12 @@ function VolumeRow({ volume }) {
       <td class="is-number">${volume.files.toLocaleString("en")}</td>
       <td class="is-number">${formatBytes(volume.bytes)}${limit}</td>
     </tr>`;
+}
+
+/** @param {Volume} volume */
+function remarksOn({ error, health, warnings }) {
+  if (error) return [];
+  return health.detail ? [health.detail, ...warnings] : warnings;
 }
 
 export function Volumes() {
@@ -61,6 +69,7 @@ export function Volumes() {
         <tbody>${volumes.map((volume) => html`<${VolumeRow} key=${volume.id} volume=${volume} />`)}</tbody>
       </table>
     </div>
+    ${volumes.flatMap((volume) => remarksOn(volume).map((remark) => html`<p class="quiet">${volume.name}: ${remark}</p>`))}
     ${list.next && html`
       <p class="quiet">These are the first ${volumes.length}. <code>quorate volume list</code> lists all.</p>`}`;
 }

@@ -16,6 +16,12 @@ std::string_view to_string(HealthReason reason) {
     case HealthReason::last_copy: return "last_copy";
     case HealthReason::missing_link: return "missing_link";
     case HealthReason::disk_full: return "disk_full";
+    case HealthReason::unreadable: return "unreadable";
+    case HealthReason::no_owner: return "no_owner";
+    case HealthReason::owner_stalled: return "owner_stalled";
+    case HealthReason::application_starting: return "application_starting";
+    case HealthReason::application_unhealthy: return "application_unhealthy";
+    case HealthReason::application_failing: return "application_failing";
   }
   return "none";
 }

@@ -30,6 +30,14 @@ enum class HealthReason : std::uint8_t {
   // Enough nodes run, but they cannot reach each other.
   missing_link,
   disk_full,
+  // The rest are for a volume.
+  unreadable,
+  no_owner,
+  // Its owner waits for its disk, or for a commit.
+  owner_stalled,
+  application_starting,
+  application_unhealthy,
+  application_failing,
 };
 
 std::string_view to_string(HealthReason reason);

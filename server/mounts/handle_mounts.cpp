@@ -38,6 +38,38 @@ Result<DatabaseId> expect_volume_id(const JsonPointer& place, JsonValue& value) 
   return text ? parse_mount_id(*text, "/volume") : fail(text);
 }
 
+Result<ApplicationReport::State> expect_application_state(const JsonPointer& place,
+                                                          JsonValue& value) {
+  const Result<std::string> name = expect_string(place, value);
+  if (!name) return fail(name);
+  const auto* const found = std::ranges::find(kApplicationStates, *name);
+  if (found == kApplicationStates.end())
+    return malformed(place, "must be none, starting, running, unhealthy or exited.");
+  return static_cast<ApplicationReport::State>(found - kApplicationStates.begin());
+}
+
+Result<ApplicationReport> expect_application(const JsonPointer& place, JsonValue& value) {
+  const Result<JsonValue::Object*> object = expect_object(place, value);
+  if (!object) return fail(object);
+  ApplicationReport application;
+  std::int64_t exit_code = 0;
+  std::optional<Error> error;
+  for (auto& [name, field] : **object) {
+    if (name == "state") {
+      store(expect_application_state(place.at(name), field), application.state, error);
+    } else if (name == "exit_code") {
+      store(expect_integer(place.at(name), field, 0, UINT8_MAX), exit_code, error);
+    } else if (name == "failures") {
+      store(expect_count(place.at(name), field), application.failures, error);
+    } else {
+      return unknown_field(place, name, "state, exit_code, failures");
+    }
+  }
+  if (error) return fail(std::move(*error));
+  application.exit_code = static_cast<std::uint8_t>(exit_code);
+  return application;
+}
+
 Result<MountReport> decode_mount_report(const HttpRequest& request) {
   // No setting may end a lease.
   const JsonLimits limits{.depth = 4, .values = 1'000};
@@ -68,9 +100,14 @@ Result<MountReport> decode_mount_report(const HttpRequest& request) {
       store(expect_volume_id(place, value), report.volume, error);
     } else if (name == "leaving") {
       store(expect_boolean(place, value), report.is_leaving, error);
+    } else if (name == "application") {
+      store(expect_application(place, value), report.application, error);
+    } else if (name == "is_cache_full") {
+      store(expect_boolean(place, value), report.is_cache_full, error);
     } else {
       return unknown_field(root, name,
-                           "host, directory, mode, databases, lag_ms, locks, leaving, volume");
+                           "host, directory, mode, databases, lag_ms, locks, leaving, volume, "
+                           "application, is_cache_full");
     }
   }
   if (error) return fail(std::move(*error));
@@ -92,17 +129,17 @@ JsonTree mount_json(const MountReport& mount) {
           {"silent_ms", mount.silent_ms}};
 }
 
-// A false standby would silence the alert of another tenant's volume. An owner needs no such check,
-// because the volume names it.
-boost::asio::awaitable<Result<void>> check_may_stand_by(const ClusterServices& services,
-                                                        const HttpRequest& request, DatabaseId id) {
+// A false standby would silence the alert of another tenant's volume, and a false failure would
+// raise it. An owner needs no such check, because the volume names it.
+boost::asio::awaitable<Result<void>> check_may_host(const ClusterServices& services,
+                                                    const HttpRequest& request, DatabaseId id) {
   const Result<DatabaseDirectory*> directory = services.databases.directory();
   if (!directory) co_return fail(directory);
   const Result<DatabaseViewer> viewer = co_await DatabaseViewer::of(services, request);
   if (!viewer) co_return fail(viewer);
   if (viewer->sees((*directory)->known_database(id).value_or(DatabaseInfo{.id = id})))
     co_return Result<void>();
-  co_return fail(ErrorCode::not_permitted, "A standby requires a role in its volume.");
+  co_return fail(ErrorCode::not_permitted, "A host requires a role in its volume.");
 }
 
 }  // namespace
@@ -121,8 +158,8 @@ HandlerResult put_mount(const ClusterServices& services, const HttpRequest& requ
   if (auto known = check_query_parameters(request, {}); !known) co_return fail(known);
   Result<MountReport> report = decode_mount_report(request);
   if (!report) co_return fail(report);
-  if (report->volume != 0 && report->mode == "standby") {
-    const Result<void> allowed = co_await check_may_stand_by(services, request, report->volume);
+  if (report->volume != 0 && (report->mode == "standby" || report->is_of_failed_host())) {
+    const Result<void> allowed = co_await check_may_host(services, request, report->volume);
     if (!allowed) co_return fail(allowed);
   }
   MountsCall call{.report = std::move(*report)};

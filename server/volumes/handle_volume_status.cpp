@@ -3,25 +3,34 @@
 
 #include "common/json/json_tree.hpp"
 #include "core/volumes/volume_results.hpp"
+#include "server/api/admin/cluster_json.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/mount_list.hpp"
 #include "server/http/await_result.hpp"
 #include "server/volumes/volume_handlers.hpp"
-#include "server/volumes/volume_status.hpp"
+#include "server/volumes/volume_verdict.hpp"
 
 namespace quorate {
 namespace {
 
 JsonTree volume_host_json(const MountReport& host) {
-  return {{"id", database_id_text(host.id)},
-          {"host", host.host},
-          {"directory", host.directory},
-          {"lag_ms", host.lag_ms},
-          {"is_silent", is_silent(host)}};
+  JsonTree json{{"id", database_id_text(host.id)},
+                {"host", host.host},
+                {"directory", host.directory},
+                {"lag_ms", host.lag_ms},
+                {"is_silent", is_silent(host)}};
+  if (const ApplicationReport& application = host.application;
+      application.state != ApplicationReport::State::none) {
+    json["application"] = {{"state", to_string(application.state)},
+                           {"exit_code", application.exit_code},
+                           {"failures", application.failures}};
+  }
+  return json;
 }
 
 JsonTree volume_json(const volume::VolumeStatus& status) {
   JsonTree json{{"name", status.name}, {"id", database_id_text(status.id)}};
+  json["health"] = to_json(volume::judge_volume(status));
   if (!status.state) {
     json["error"] = status.state.error().message;
     return json;
@@ -37,6 +46,7 @@ JsonTree volume_json(const volume::VolumeStatus& status) {
   json["standbys"] = JsonTree::array();
   for (const MountReport& host : status.standbys)
     json["standbys"].push_back(volume_host_json(host));
+  json["warnings"] = volume::volume_warnings(status);
   return json;
 }
 

@@ -6,22 +6,12 @@
 #include <iterator>
 
 #include "server/api/mount_list.hpp"
-#include "server/volumes/volume_status.hpp"
+#include "server/volumes/volume_verdict.hpp"
 
 namespace quorate {
 namespace {
 
 using VolumeStatuses = std::vector<volume::VolumeStatus>;
-
-bool has_running_owner(const volume::VolumeStatus& status) {
-  return status.owner && !is_silent(*status.owner);
-}
-
-std::ptrdiff_t running_standbys(const volume::VolumeStatus& status) {
-  return std::ssize(status.standbys) -
-         std::ranges::count_if(status.standbys,
-                               [](const MountReport& host) { return is_silent(host); });
-}
 
 double volume_lag_seconds(const volume::VolumeStatus& status) {
   std::uint32_t lag_ms = has_running_owner(status) ? status.owner->lag_ms : 0;
@@ -44,6 +34,23 @@ void append_volume_counts(std::string& out, const VolumeStatuses& all) {
     fmt::format_to(std::back_inserter(out), "quorate_volumes{{state=\"{}\"}} {}\n", state,
                    std::ranges::count(all, state, volume_state_label));
   }
+  append_metric_head(out, "quorate_volumes_down", "gauge",
+                     "Those of them that have hosts and do not serve, by reason.");
+  for (const HealthReason reason :
+       {HealthReason::unreadable, HealthReason::no_owner, HealthReason::owner_stalled,
+        HealthReason::application_starting, HealthReason::application_unhealthy,
+        HealthReason::application_failing}) {
+    fmt::format_to(std::back_inserter(out), "quorate_volumes_down{{reason=\"{}\"}} {}\n",
+                   to_string(reason), std::ranges::count(all, reason, [](const auto& status) {
+                     return judge_volume(status).reason;
+                   }));
+  }
+  append_metric_head(out, "quorate_volumes_with_full_cache", "gauge",
+                     "Those of them with a host whose cache's disk is full.");
+  fmt::format_to(std::back_inserter(out), "quorate_volumes_with_full_cache {}\n",
+                 std::ranges::count_if(all, [](const auto& status) {
+                   return !hosts_with_full_cache(status).empty();
+                 }));
 }
 
 void append_volume_series(std::string& out, const VolumeStatuses& all) {
@@ -58,7 +65,9 @@ void append_volume_series(std::string& out, const VolumeStatuses& all) {
   gauge("quorate_volume_owner_up", "1 if the volume's owner has reported in the last 2 s.",
         [](const auto& status) { return has_running_owner(status) ? 1 : 0; });
   gauge("quorate_volume_standbys", "Standbys that have reported in the last 2 s.",
-        running_standbys);
+        volume::running_standbys);
+  gauge("quorate_volume_application_failures",
+        "How often the volume's command has failed in a row on one host.", volume::recent_failures);
   gauge("quorate_volume_lag_seconds", "The largest lag among the volume's running hosts.",
         volume_lag_seconds);
   gauge("quorate_volume_files", "Files, directories and symbolic links in the volume.",

@@ -28,6 +28,9 @@ boost::asio::awaitable<VolumeStatus> read_volume_status(const ServedDatabase& se
       status.standbys.push_back(std::move(host));
     }
   }
+  for (const MountReport& host : reports.mounts) {
+    if (host.volume == status.id && host.is_of_failed_host()) status.failed_hosts.push_back(host);
+  }
   co_return status;
 }
 

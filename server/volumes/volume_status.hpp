@@ -18,6 +18,8 @@ struct VolumeStatus {
   Result<VolumeState> state;
   std::optional<MountReport> owner = {};
   std::vector<MountReport> standbys = {};
+  // Those that have left within the last minute, after their command had failed.
+  std::vector<MountReport> failed_hosts = {};
 };
 
 struct VolumeStatusPage {

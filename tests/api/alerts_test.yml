@@ -191,3 +191,35 @@ tests:
         exp_samples:
           - labels: 'ALERTS{alertname="QuorateCannotCommit", alertstate="firing", job="quorate", severity="critical"}'
             value: 1
+
+  - name: one after the other, a volume is taken over, fails, starts slowly, fills its cache, and loses its standby
+    interval: 1m
+    input_series:
+      - {series: 'quorate_volumes_down{job="quorate", instance="a", reason="no_owner"}', values: 0 1 0 0 0 0 1 0 1 0x70}
+      - {series: 'quorate_volumes_down{job="quorate", instance="a", reason="application_failing"}', values: 0x4 1 0 1 0 0x70}
+      - {series: 'quorate_volumes_down{job="quorate", instance="a", reason="application_starting"}', values: 0x9 1x12 0x60}
+      - {series: 'quorate_volumes_with_full_cache{job="quorate", instance="a"}', values: 0x29 1x4 0x50}
+      - {series: 'quorate_volumes{job="quorate", instance="a", state="no_standby"}', values: 1x39 2x40}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 2m}
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 16m}
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 8m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateVolumeDown", alertstate="firing", job="quorate", severity="critical"}'
+            value: 1
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 21m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateVolumeStartsSlowly", alertstate="firing", job="quorate", severity="critical"}'
+            value: 1
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 33m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateVolumeCacheFull", alertstate="firing", job="quorate", severity="warning"}'
+            value: 1
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 60m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateVolumeLostStandby", alertstate="firing", job="quorate", severity="warning"}'
+            value: 1

@@ -25,6 +25,7 @@ PANELS = [panel for panel in DASHBOARD["panels"] if panel["type"] != "row"]
 VARIABLES = {"$__rate_interval": "5s", "$__range": "1m", "$job": "quorate", "$instance": ".*", "$node": ".*"}
 ADMIN_TOKEN = "a-long-token-that-only-this-test-knows"
 TIMEOUT_S = 60
+CREATE_VOLUME = bytes(2)
 
 needs_prometheus = pytest.mark.skipif(not (TOOLS / "prometheus").exists(),
                                       reason="there is no Prometheus; `./dev test api` installs it")
@@ -89,6 +90,9 @@ def cluster(tmp_path_factory):
         admin = {"role": "admin", "password": "correct horse battery staple"}
         assert cluster["n1"].request("PUT", "/v1/users/ada", admin).status_code == 201
         cluster["n1"].must_write("CREATE TABLE account (id INTEGER PRIMARY KEY, balance INTEGER)")
+        assert cluster["n1"].request("PUT", "/v1/databases/files", {}).ok
+        assert cluster["n1"].session.post(cluster["n1"].url + "/db/files/v1/volume", data=CREATE_VOLUME,
+                                          headers={"Content-Type": "application/octet-stream"}, timeout=TIMEOUT_S).ok
         yield cluster
     finally:
         cluster.close()
@@ -197,7 +201,7 @@ def test_all_metrics_exist(cluster, prometheus):
         # This cluster has no certificates; test_tls.py looks for their metric.
         known = set(prometheus.get("label/__name__/values")) | {"ALERTS", "quorate_certificate_expiry_timestamp_seconds"}
         return {name for name in named if name not in known and name + "_bucket" not in known}
-    late = {"quorate_statement_runs_total", "quorate_mount_write_locks"}
+    late = {"quorate_statement_runs_total", "quorate_mount_write_locks", "quorate_volumes"}
     eventually(lambda: make_traffic(cluster) or late <= set(prometheus.get("label/__name__/values")), poll_s=0.1)
     assert len(named) > 20 and not missing()
 

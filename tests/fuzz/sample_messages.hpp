@@ -212,7 +212,14 @@ inline std::vector<MessageBody> sample_calls() {
                         .clock_ms = 9}},
            DatabasesCall{
                {.name = "a", .after = "b", .limit = 3, .ids = std::vector<DatabaseId>{7, 8}}},
-           MountsCall{.report = MountReport{.id = 1, .host = "h", .locks = {"shop"}}, .id = 2},
+           MountsCall{
+               .report = MountReport{.id = 1,
+                                     .host = "h",
+                                     .locks = {"shop"},
+                                     .application = {.state = ApplicationReport::State::exited,
+                                                     .exit_code = 3,
+                                                     .failures = 4}},
+               .id = 2},
            SettingsCall{{{"backup-to", "here"}, {"jwt-keys", std::nullopt}}},
            WriteCall{.transaction = sample_commands()}}) {
     bodies.push_back(Call{.id = 1,

@@ -46,6 +46,29 @@ groups:
           description: >-
             Writes fail. `quorate status` says why: a disk may be full, or dual_write may require a node that is down.
 
+      # A start may take long, so it has a rule of its own. A volume without hosts is stopped, and does not count.
+      - alert: QuorateVolumeDown
+        expr: sum by (job) (quorate_volumes_down{reason!="application_starting"}) > 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: An application on a volume of {{ $labels.job }} does not serve
+          description: >-
+            `quorate status` names the volume and the cause, and its host's log has the details
+            (docs/operating/volumes.md).
+
+      - alert: QuorateVolumeStartsSlowly
+        expr: sum by (job) (quorate_volumes_down{reason="application_starting"}) > 0
+        for: 10m
+        labels:
+          severity: critical
+        annotations:
+          summary: An application on a volume of {{ $labels.job }} has been starting for ten minutes
+          description: >-
+            It has not passed a health check yet. It may be migrating its data, or the URL of its check may be wrong.
+            `quorate status` names the volume and its host.
+
       - alert: QuorateServerErrors
         expr: |
           sum by (job) (rate(quorate_http_requests_total{status="5xx", route!~"/readyz|/healthz|/metrics"}[5m]))
@@ -104,6 +127,31 @@ groups:
             `.damaged` or `.before-`. A large `-wal` file shrinks once long streamed results have ended.
 
       # --- Have a look the same day ---
+
+      # Only if more volumes lack one than at some time in the last day, since a single host may be intended.
+      - alert: QuorateVolumeLostStandby
+        expr: |
+          max by (job) (quorate_volumes{state="no_standby"})
+            > min by (job) (min_over_time(quorate_volumes{state="no_standby"}[1d]))
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: A volume of {{ $labels.job }} has no standby
+          description: >-
+            Its application stops if its owner's machine fails. `quorate status` names the volume. Start `quorate run` on
+            another host.
+
+      - alert: QuorateVolumeCacheFull
+        expr: max by (job) (quorate_volumes_with_full_cache) > 0
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: A host of a volume of {{ $labels.job }} has a full disk
+          description: >-
+            On an owner, the application's writes fail, and a standby ends. `quorate status` names the host. Free space on
+            the disk of its cache.
 
       - alert: QuorateDiskFillsUp
         expr: |

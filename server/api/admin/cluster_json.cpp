@@ -39,11 +39,6 @@ JsonTree to_json(const NodeStatus& node, bool legacy_roles) {
   return json;
 }
 
-JsonTree to_json(const Verdict& verdict) {
-  if (verdict.is_ok()) return {{"ok", true}};
-  return {{"ok", false}, {"reason", to_string(verdict.reason)}, {"detail", verdict.detail}};
-}
-
 const char* state_of(const BackupReport& backup) {
   if (!backup.failure.empty()) return "failing";
   if (unix_ms() > backup.due_ms) return "late";
@@ -86,6 +81,11 @@ JsonTree to_json(const VerifyReport::Node& node) {
 }
 
 }  // namespace
+
+JsonTree to_json(const Verdict& verdict) {
+  if (verdict.is_ok()) return {{"ok", true}};
+  return {{"ok", false}, {"reason", to_string(verdict.reason)}, {"detail", verdict.detail}};
+}
 
 JsonTree to_json(const Health& health, bool legacy_roles) {
   const ClusterStatus& status = health.cluster;

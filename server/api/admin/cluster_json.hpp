@@ -11,6 +11,7 @@ namespace quorate {
 JsonTree to_json(const Health& health, bool legacy_roles);
 // Leaves what a client needs to choose a node, and nothing that tells of data, disks or backups.
 Health health_for_tenant(Health health);
+JsonTree to_json(const Verdict& verdict);
 JsonTree to_json(const VerifyReport& report);
 
 }  // namespace quorate

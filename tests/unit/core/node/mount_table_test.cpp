@@ -24,6 +24,24 @@ TEST_CASE("a mount's silence counts from its last report, or from the start of t
   CHECK(table.serve({.id = 7}, 1, 90 * kOneSecondUs)->others_silent_ms == 0);
 }
 
+TEST_CASE("a host that has left after a failure is listed once for a minute, without a lease") {
+  MountTable table;
+  for (MountId id = 1; id <= 3; ++id) {
+    MountReport report{.id = id, .host = "h", .volume = 9};
+    REQUIRE(table.serve({.report = report}, 1, 0));
+    report.is_leaving = true;
+    report.application.failures = 1;
+    // The second is a retry.
+    REQUIRE(table.serve({.report = report}, 1, 0));
+    REQUIRE(table.serve({.report = report}, 1, 0));
+    CHECK(table.serve({.id = id}, 1, 0)->mounts.empty());
+  }
+  const MountList list = table.serve({}, 1, 59 * kOneSecondUs).value();
+  REQUIRE(list.mounts.size() == 1);
+  CHECK(list.mounts.front().application.failures == 3);
+  CHECK(table.serve({}, 1, 61 * kOneSecondUs)->mounts.empty());
+}
+
 TEST_CASE("a user can neither renew another's mount nor keep others from mounting") {
   MountTable table;
   for (MountId id = 1; id <= MountTable::kMostMountsOfUser; ++id)

@@ -1,0 +1,105 @@
+#include "server/volumes/volume_verdict.hpp"
+
+#include <algorithm>
+
+#include "server/api/mount_list.hpp"
+
+namespace quorate::volume {
+namespace {
+
+// The largest commits take 8 s on a link of 1 MB/s.
+constexpr std::uint32_t kStalledOwnerMs = 15'000;
+// An application that runs again after one failure counts as serving.
+constexpr std::uint32_t kFailuresOfLoop = 2;
+
+// Returns nullptr if no command has failed.
+const MountReport* most_failed_host(const VolumeStatus& status) {
+  const MountReport* worst = has_running_owner(status) ? &*status.owner : nullptr;
+  for (const MountReport& host : status.failed_hosts) {
+    if (worst == nullptr || host.application.failures > worst->application.failures) worst = &host;
+  }
+  return worst != nullptr && worst->application.failures != 0 ? worst : nullptr;
+}
+
+Verdict failure_on(const MountReport& host) {
+  const ApplicationReport& application = host.application;
+  std::string detail =
+      "Its command has exited with " + std::to_string(application.exit_code) + " on " + host.host;
+  if (application.failures > 1)
+    detail += ", and has failed " + std::to_string(application.failures) + " times in a row";
+  return {.reason = HealthReason::application_failing, .detail = detail + "."};
+}
+
+Verdict judge_running_owner(const MountReport& owner) {
+  if (owner.lag_ms >= kStalledOwnerMs) {
+    return {.reason = HealthReason::owner_stalled,
+            .detail = "Its owner on " + owner.host + " has waited for its disk or a commit for " +
+                      std::to_string(owner.lag_ms / 1'000) + " s."};
+  }
+  if (owner.application.state == ApplicationReport::State::starting) {
+    return {.reason = HealthReason::application_starting,
+            .detail = "Its application is still starting on " + owner.host + "."};
+  }
+  if (owner.application.state == ApplicationReport::State::unhealthy) {
+    return {.reason = HealthReason::application_unhealthy,
+            .detail = "Its application fails its health checks on " + owner.host + "."};
+  }
+  return {};
+}
+
+}  // namespace
+
+Verdict judge_volume(const VolumeStatus& status) {
+  if (!status.state)
+    return {.reason = HealthReason::unreadable, .detail = status.state.error().message};
+  const bool is_owned = has_running_owner(status);
+  if (const MountReport* const host = most_failed_host(status)) {
+    if (!is_owned || status.owner->application.state == ApplicationReport::State::exited ||
+        host->application.failures >= kFailuresOfLoop)
+      return failure_on(*host);
+  }
+  if (is_owned) return judge_running_owner(*status.owner);
+  if (status.owner) {
+    return {.reason = HealthReason::no_owner,
+            .detail = "Its owner on " + status.owner->host + " does not report."};
+  }
+  if (running_standbys(status) == 0) return {};
+  return {.reason = HealthReason::no_owner,
+          .detail = status.state->is_importing ? "Its import is unfinished."
+                                               : "No standby has taken it over yet."};
+}
+
+std::vector<std::string> volume_warnings(const VolumeStatus& status) {
+  std::vector<std::string> warnings;
+  if (has_running_owner(status) && running_standbys(status) == 0)
+    warnings.emplace_back("It has no standby.");
+  for (const std::string& host : hosts_with_full_cache(status))
+    warnings.push_back("The disk of its cache on " + host + " is full.");
+  return warnings;
+}
+
+bool has_running_owner(const VolumeStatus& status) {
+  return status.owner && !is_silent(*status.owner);
+}
+
+std::ptrdiff_t running_standbys(const VolumeStatus& status) {
+  return std::ranges::count_if(status.standbys,
+                               [](const MountReport& host) { return !is_silent(host); });
+}
+
+std::vector<std::string> hosts_with_full_cache(const VolumeStatus& status) {
+  std::vector<std::string> hosts;
+  const auto note = [&hosts](const MountReport& host) {
+    if (host.is_cache_full && !is_silent(host)) hosts.push_back(host.host);
+  };
+  if (status.owner) note(*status.owner);
+  std::ranges::for_each(status.standbys, note);
+  return hosts;
+}
+
+std::uint32_t recent_failures(const VolumeStatus& status) {
+  const MountReport* const host = most_failed_host(status);
+  return host == nullptr ? 0 : host->application.failures;
+}
+
+}  // namespace quorate::volume
