@@ -35,11 +35,14 @@ class HealthRecord {
   bool has_passed() const { return has_passed_; }
   Millis healthy_for() const { return healthy_for_; }
   Millis failing_for() const { return failing_for_; }
+  // One failed check may be a hiccup.
+  bool is_in_doubt() const { return has_passed_ && failing_for_ >= kDoubtTime; }
   bool is_unhealthy() const {
     return failing_for_ >= (has_passed_ ? kMaxFailingTime : kMaxStartTime);
   }
 
  private:
+  static constexpr std::chrono::seconds kDoubtTime{5};
   static constexpr std::chrono::seconds kMaxFailingTime{15};
   // It may be migrating its data.
   static constexpr std::chrono::minutes kMaxStartTime{15};

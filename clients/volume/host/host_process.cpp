@@ -7,6 +7,7 @@
 #include <limits>
 
 #include "clients/cpp/client_command.hpp"
+#include "clients/volume/host/cache_space.hpp"
 #include "clients/volume/host/host_restart.hpp"
 #include "clients/volume/host/local_application.hpp"
 #include "clients/volume/host/owner_watch.hpp"
@@ -76,6 +77,7 @@ class HostProcess {
     const TreeOptions tree{
         .local_patterns = options_.local_patterns, .user = ::geteuid(), .group = ::getegid()};
     ownership_.emplace(parts(), follower_->into_tree(tree));
+    has_ownership_ = true;
     watch_->follow(ownership_->tree());
     write_note(nullptr);
     Result<OwnershipEnd> end = ownership_->run();
@@ -115,6 +117,7 @@ class HostProcess {
     if (auto kept = opening.keep_newer_files(note(), volume->state); !kept) return kept;
     follower_ = create_follower(cache_, link_.emplace(cluster_, volume->address));
     standby_.emplace(parts(), *follower_, standing);
+    space_.emplace(cache_.path);
     watch_.emplace(lease_, application_.rounds(), [this] { return can_be_succeeded(); });
     return opening.persist([this] { return lease_.start([this] { return describe(); }); });
   }
@@ -127,7 +130,10 @@ class HostProcess {
     report.volume = link_->address().id;
     const bool is_owner = is_owner_;
     if (!is_owner) report.mode = "standby";
-    const mount::Millis lag = is_owner ? watch_->stalled_for() : standby_->lag();
+    if (is_owner && !options_.command.empty()) report.application = application_.report();
+    report.is_cache_full = space_->is_full();
+    mount::Millis lag = is_owner ? watch_->stalled_for() : standby_->lag();
+    if (has_ownership_) lag = std::max(lag, ownership_->waiting_for());
     report.lag_ms = static_cast<std::uint32_t>(std::min(lag, kMaxLag).count());
     return report;
   }
@@ -144,7 +150,10 @@ class HostProcess {
   std::optional<Standby> standby_;
   std::optional<Ownership> ownership_;
   std::optional<OwnerWatch> watch_;
+  std::optional<CacheSpace> space_;
   std::atomic<bool> is_owner_ = false;
+  // Other threads may use ownership_ from then on.
+  std::atomic<bool> has_ownership_ = false;
 };
 
 }  // namespace

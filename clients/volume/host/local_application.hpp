@@ -22,6 +22,8 @@ class LocalApplication final : public HostedApplication {
 
   // It gets a beat from each poll_stop_request().
   StallWatch& rounds() { return rounds_; }
+  // Any thread may call it.
+  ApplicationReport report() const { return command_.report(); }
 
   bool poll_stop_request() override;
   void announce(const std::string& status) override;

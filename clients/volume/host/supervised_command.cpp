@@ -47,15 +47,44 @@ void SupervisedCommand::terminate() {
 Result<std::optional<int>> SupervisedCommand::poll() {
   if (restart_at_) return restart_when_due();
   Result<std::optional<int>> code = process_.poll();
-  if (!code || (!code->has_value() && watch_running())) return code;
+  if (!code) return code;
+  if (!code->has_value() && watch_running()) {
+    report_running();
+    return code;
+  }
   if (code->has_value()) {
     report_exit(**code, is_asked_to_end() || kill_at_.has_value());
   } else {
     warn_of_kill(stop_timeout());
   }
-  if (!supervision_.restarts || is_asked_to_end()) return code->value_or(kKilledCode);
-  plan_restart();
-  return std::nullopt;
+  const int exit_code = code->value_or(kKilledCode);
+  const bool restarts = supervision_.restarts && !is_asked_to_end();
+  if (restarts) plan_restart();
+  ApplicationReport exited{.state = ApplicationReport::State::exited};
+  if (restarts || (exit_code != 0 && !is_asked_to_end())) {
+    exited.exit_code = static_cast<std::uint8_t>(exit_code);
+    exited.failures = restarts ? failures_.count() : 1;
+  }
+  report_ = exited;
+  return restarts ? std::nullopt : std::optional(exit_code);
+}
+
+std::chrono::milliseconds SupervisedCommand::worked_for() const {
+  if (health_) return health_->record().healthy_for();
+  return std::chrono::floor<std::chrono::milliseconds>(SteadyTime::clock::now() - started_at_);
+}
+
+void SupervisedCommand::report_running() {
+  using State = ApplicationReport::State;
+  ApplicationReport report =
+      worked_for() < FailureStreak::kLongestPause ? report_.load() : ApplicationReport();
+  report.state = State::running;
+  if (health_) {
+    const HealthRecord record = health_->record();
+    if (!record.has_passed()) report.state = State::starting;
+    if (record.is_in_doubt()) report.state = State::unhealthy;
+  }
+  report_ = report;
 }
 
 bool SupervisedCommand::watch_running() {
@@ -90,13 +119,10 @@ void SupervisedCommand::report_exit(int code, bool was_expected) const {
 // The volume stays mounted meanwhile, so that its files can be mended.
 void SupervisedCommand::plan_restart() {
   process_.kill();
-  const SteadyTime now = SteadyTime::clock::now();
-  failures_.add(child::since_boot(),
-                health_ ? health_->record().healthy_for()
-                        : std::chrono::floor<std::chrono::milliseconds>(now - started_at_));
+  failures_.add(child::since_boot(), worked_for());
   health_.reset();
   kill_at_.reset();
-  restart_at_ = now + failures_.pause();
+  restart_at_ = SteadyTime::clock::now() + failures_.pause();
   spdlog::warn(
       "Failures in a row on this host: {}.{} The next start, here or on a standby, is in {} s.",
       failures_.count(),

@@ -1,8 +1,9 @@
 // A volume's command, which is started again or stopped as its Supervision says.
 //
-// Threads: the main thread.
+// Threads: the main thread, but any may call report().
 #pragma once
 
+#include <atomic>
 #include <memory>
 #include <optional>
 
@@ -10,6 +11,7 @@
 #include "clients/volume/host/failure_streak.hpp"
 #include "clients/volume/host/health_check.hpp"
 #include "clients/volume/host/hosted_application.hpp"
+#include "core/cluster/application_report.hpp"
 
 namespace quorate::volume {
 
@@ -45,6 +47,8 @@ class SupervisedCommand {
     return supervision_.stop_timeout.value_or(kDefaultStopTimeout);
   }
 
+  ApplicationReport report() const { return report_; }
+
   // For killing and reaping.
   child::LeasedCommand& process() { return process_; }
 
@@ -55,6 +59,8 @@ class SupervisedCommand {
   bool watch_running();
   void report_exit(int code, bool was_expected) const;
   void plan_restart();
+  std::chrono::milliseconds worked_for() const;
+  void report_running();
   Result<std::optional<int>> restart_when_due();
 
   child::SignalRelay& signals_;
@@ -65,6 +71,8 @@ class SupervisedCommand {
   Surroundings surroundings_;
   std::unique_ptr<HealthCheck> health_;
   SteadyTime started_at_;
+  std::atomic<ApplicationReport> report_ =
+      ApplicationReport{.state = ApplicationReport::State::starting};
   // Each is set only while it is awaited.
   std::optional<SteadyTime> kill_at_;
   std::optional<SteadyTime> restart_at_;

@@ -82,6 +82,12 @@ class BatchShipper final : public Shipper, private TreeUplink {
     channel_.cancel();
   }
 
+  std::chrono::milliseconds waiting_for() override EXCLUDES(mutex_) {
+    const MutexLock lock(mutex_);
+    if (in_flight_ == 0) return {};
+    return std::chrono::floor<std::chrono::milliseconds>(SteadyTime::clock::now() - waits_since_);
+  }
+
   VolumeState state() const override { return channel_.state(); }
 
  private:
@@ -157,9 +163,9 @@ class BatchShipper final : public Shipper, private TreeUplink {
 
   void commit_next() REQUIRES(mutex_) {
     is_taking_ = true;
-    ++in_flight_;
     tickets_ = 0;
     last_begun_ = SteadyTime::clock::now();
+    if (in_flight_++ == 0) waits_since_ = last_begun_;
     const std::uint64_t batch = taken_ + 1;
     // This batch has all that was due. An earlier timer would split the next commit of SQLite.
     if (shipping_due_ != SteadyTime::max()) shipping_due_ = last_begun_ + kShippingDelay;
@@ -191,7 +197,8 @@ class BatchShipper final : public Shipper, private TreeUplink {
       const MutexLock lock(mutex_);
       committed_ = std::max(committed_, batch);
       --in_flight_;
-      tidying_due_ = SteadyTime::clock::now() + kIdleShipperPause;
+      waits_since_ = SteadyTime::clock::now();
+      tidying_due_ = waits_since_ + kIdleShipperPause;
       wake_threads();
     }
     progress_.notify_all();
@@ -280,6 +287,7 @@ class BatchShipper final : public Shipper, private TreeUplink {
   bool is_stopped_ GUARDED_BY(mutex_) = false;
   bool is_released_ GUARDED_BY(mutex_) = false;
   SteadyTime last_begun_ GUARDED_BY(mutex_);
+  SteadyTime waits_since_ GUARDED_BY(mutex_);
   // Of the first thread.
   SteadyTime sleeps_until_ GUARDED_BY(mutex_);
   SteadyTime shipping_due_ GUARDED_BY(mutex_) = SteadyTime::max();

@@ -55,6 +55,8 @@ class Shipper {
   // Stops for good, and lets all waiting calls fail, the tree's too. Kill the command first.
   virtual void release() = 0;
 
+  // For how long commits have been in flight without any of them ending.
+  virtual std::chrono::milliseconds waiting_for() = 0;
   // As of the last response. An idle shipper asks once a second, to learn a new size limit.
   virtual VolumeState state() const = 0;
 };
