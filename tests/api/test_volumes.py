@@ -205,7 +205,7 @@ def test_the_status_and_the_metrics_show_hosts_and_size(server: Server, owner: H
     assert [(each["host"], each["lag_ms"]) for each in shown["standbys"]] == [("web2", 250)]
     assert owner.name not in server.get(f"/v1/volumes?after={owner.name}").text
     assert "web2" not in server.get("/v1/mounts").text
-    status = run("status", QUORATE_URL=server.url, QUORATE_TOKEN=ADMIN)
+    status = run("status", "--wait", "60", QUORATE_URL=server.url, QUORATE_TOKEN=ADMIN)
     line, = (line for line in status.splitlines() if owner.name in line)
     assert all(part in line for part in ("web1", "web2", "2.0 KiB"))
     assert any(f'quorate_volume_bytes{{volume="{owner.name}"}} 5\n' in server.get("/metrics").text for _ in range(60))

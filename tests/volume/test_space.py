@@ -3,7 +3,7 @@
 import subprocess
 
 import pytest
-from volumes import PATIENCE_S, wait_until
+from volumes import PATIENCE_S, quorate, wait_until
 
 MIB = 1024 * 1024
 # Prints the SHA-256 of the bytes that were accepted. Its writes end in the middle of blocks.
@@ -55,11 +55,12 @@ def test_the_size_limit_refuses_growth_and_loses_nothing(cluster, host):
     second.shell("rm kept; cp filling copy")
 
 
-def test_an_owner_with_a_full_cache_keeps_what_it_has_accepted(small_disk, host):
+def test_an_owner_with_a_full_cache_keeps_what_it_has_accepted(cluster, small_disk, host):
     first = host(cache=small_disk / "cache")
     first.shell("seq 10000 > ballast")
     accepted = first.python(FILL)
     first.wait_log("the disk of the cache is full")
+    assert wait_until(lambda: "The disk of its cache on" in quorate(cluster, "volume", "list").stdout, PATIENCE_S)
     first.shell(": > ballast; echo again > later")
     first.stop()
     assert host().shell("sha256sum filling; cat later") == accepted + "again\n"

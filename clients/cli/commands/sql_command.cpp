@@ -14,6 +14,7 @@
 #include "clients/cli/shell/sql_completion.hpp"
 #include "clients/cli/terminal/line_editor.hpp"
 #include "clients/cpp/client_command.hpp"
+#include "clients/cpp/cluster_compatibility.hpp"
 #include "clients/cpp/database_list.hpp"
 #include "core/cluster/database_info.hpp"
 
@@ -92,13 +93,6 @@ Result<std::string> identity_of_data(ApiClient& server, const JsonTree& cluster)
   const auto database = described_database(server.send("GET", path_of_database(name)));
   if (!database) return fail(database);
   return cluster_id + "/" + database->id;
-}
-
-// A server of 0.4 names none, and a later one may name a release that this one does not know.
-Compatibility compatibility_in(const JsonTree& cluster) {
-  return parse_compatibility(
-             cluster.value("settings", JsonTree::object()).value("compatibility", "0.4"))
-      .value_or(kNewestCompatibility);
 }
 
 int run_sql(SqlFlags& flags) {

@@ -12,6 +12,7 @@
 #include "clients/cli/terminal/terminal.hpp"
 #include "clients/cli/terminal/text_table.hpp"
 #include "clients/cpp/client_command.hpp"
+#include "clients/cpp/cluster_compatibility.hpp"
 #include "clients/cpp/duration_option.hpp"
 #include "common/process/escaped_output.hpp"
 #include "core/util/waiting.hpp"
@@ -27,6 +28,7 @@ constexpr std::chrono::seconds kStatusTime{10};
 struct Flags : ServerFlags {
   bool watches = false;
   bool is_json = false;
+  bool judges_applications = false;
   unsigned wait_s = 0;
 };
 
@@ -184,6 +186,28 @@ Result<JsonTree> wait_for_all_nodes(Flags& flags) {
   return cluster;
 }
 
+// Shows the mounts and the volumes. Returns false if a volume that counts is down.
+bool show_clients(Flags& flags, const JsonTree& cluster) {
+  const bool judges = flags.wait_s == 0 && (flags.judges_applications ||
+                                            compatibility_in(cluster) >= Compatibility::v0_6);
+  if (flags.is_json && !judges) return true;
+  if (!flags.is_json) std::cout << draw_mounts(flags.server, terminal_width()) << std::flush;
+  const Result<JsonTree> volumes = list_volumes(flags.server);
+  if (!volumes) {
+    // The server has no volumes, or does not show them to this user.
+    const ErrorCode code = volumes.error().code;
+    if (!judges || code == ErrorCode::not_found || code == ErrorCode::not_supported ||
+        code == ErrorCode::not_permitted)
+      return true;
+    report_failure("Cannot list the volumes. " + volumes.error().message);
+    return false;
+  }
+  const bool passes = !judges || are_volumes_serving(*volumes);
+  if (flags.is_json && !passes) std::cerr << volume_remarks(*volumes);
+  if (!flags.is_json && !volumes->empty()) std::cout << volume_table(*volumes) << std::flush;
+  return passes;
+}
+
 int show_status(Flags& flags) {
   flags.server.options.time = kStatusTime;
   do {
@@ -199,15 +223,13 @@ int show_status(Flags& flags) {
     else
       std::cout << draw_cluster(*cluster, terminal_width()) << std::flush;
     // Only a leader knows them.
-    if (cluster && !flags.is_json && verdict_of(*cluster, "can_commit").value("ok", false)) {
-      std::cout << draw_mounts(flags.server, terminal_width()) << std::flush;
-      const Result<JsonTree> volumes = list_volumes(flags.server);
-      if (volumes && !volumes->empty()) std::cout << volume_table(*volumes) << std::flush;
-    }
+    const bool do_volumes_pass = cluster && verdict_of(*cluster, "can_commit").value("ok", false) &&
+                                 show_clients(flags, *cluster);
     if (!flags.watches) {
-      const bool is_healthy = is_whole && (flags.wait_s != 0 ||
-                                           (has_sound_backup(*cluster) && has_all_links(*cluster) &&
-                                            setting_remarks(*cluster, "problems").empty()));
+      const bool is_healthy =
+          is_whole && do_volumes_pass &&
+          (flags.wait_s != 0 || (has_sound_backup(*cluster) && has_all_links(*cluster) &&
+                                 setting_remarks(*cluster, "problems").empty()));
       return is_healthy ? EXIT_SUCCESS : EXIT_FAILURE;
     }
     std::this_thread::sleep_for(kInterval);
@@ -255,15 +277,19 @@ void add_status_command(CLI::App& app, std::function<int()>& chosen) {
       app, "status", "Show the nodes of a cluster, and whether they are healthy", chosen,
       [flags] { return show_status(*flags); }, flags);
   auto* watch = command.add_flag("--watch", flags->watches, "Refresh every second.");
+  auto* applications = command.add_flag(
+      "--applications", flags->judges_applications,
+      "Also fail if a volume is down. That is the default with compatibility 0.6.");
   command
       .add_option("--wait", flags->wait_s,
                   "Wait up to this long, such as 90 or 2m, until every node runs and the cluster "
                   "can commit. "
-                  "The backup does not count then.")
+                  "Links, the backup and applications do not count then.")
       ->type_name("SECONDS")
       ->transform(duration_in(DurationUnit::seconds))
       ->check(CLI::Validator(CLI::PositiveNumber).description(""))
-      ->excludes(watch);
+      ->excludes(watch)
+      ->excludes(applications);
   command.add_flag("--json", flags->is_json, "Print what GET /v1/cluster returns.");
 }
 

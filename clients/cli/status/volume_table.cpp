@@ -1,5 +1,6 @@
 #include "clients/cli/status/volume_table.hpp"
 
+#include <algorithm>
 #include <cstdint>
 
 #include "clients/cli/terminal/rounded_size.hpp"
@@ -52,6 +53,17 @@ std::vector<TextCell> volume_cells(const JsonTree& listed) {
       {.text = limit.is_null() ? "" : rounded_size(limit.get<std::uint64_t>()), .is_number = true}};
 }
 
+JsonTree volume_verdict_in(const JsonTree& listed) {
+  if (listed.contains("error"))
+    return {{"ok", false}, {"reason", "unreadable"}, {"detail", listed["error"]}};
+  return listed.value("health", JsonTree{{"ok", true}});
+}
+
+std::string application_text(const JsonTree& owner) {
+  if (!owner.is_object() || owner.value("is_silent", false)) return "";
+  return on_one_line(owner.value("application", JsonTree::object()).value("state", ""));
+}
+
 }  // namespace
 
 Result<JsonTree> list_volumes(ApiClient& server) {
@@ -72,10 +84,34 @@ Result<JsonTree> list_volumes(ApiClient& server) {
   }
 }
 
+bool are_volumes_serving(const JsonTree& volumes) {
+  return std::ranges::all_of(
+      volumes, [](const JsonTree& each) { return volume_verdict_in(each).value("ok", false); });
+}
+
+std::string volume_remarks(const JsonTree& volumes) {
+  std::string lines;
+  for (const JsonTree& each : volumes) {
+    const std::string subject = "Volume " + each.value("name", "");
+    if (const JsonTree verdict = volume_verdict_in(each); !verdict.value("ok", false)) {
+      lines += on_one_line(subject + " is down (" + verdict.value("reason", "") + "). " +
+                           verdict.value("detail", "")) +
+               "\n";
+    }
+    for (const std::string& warning : each.value("warnings", std::vector<std::string>()))
+      lines.append(on_one_line(subject)).append(": ").append(on_one_line(warning)).append("\n");
+  }
+  return lines;
+}
+
 std::string volume_table(const JsonTree& volumes) {
-  TextTable table{.columns = {"volume", "owner", "standbys", "files", "size", "limit"}};
-  for (const JsonTree& each : volumes) table.rows.push_back(volume_cells(each));
-  return draw(table, terminal_width());
+  TextTable table{
+      .columns = {"volume", "owner", "standbys", "files", "size", "limit", "application"}};
+  for (const JsonTree& each : volumes) {
+    table.rows.push_back(volume_cells(each));
+    table.rows.back().push_back({.text = application_text(each.value("owner", JsonTree()))});
+  }
+  return draw(table, terminal_width()) + volume_remarks(volumes);
 }
 
 }  // namespace quorate
