@@ -17,6 +17,9 @@ using MountId = std::uint64_t;
 // The longest lease that a mount may ask for.
 inline constexpr std::uint32_t kLongestLeaseMs = 60'000;
 
+// A standby with less lag can take over at once.
+inline constexpr std::uint32_t kMaxSuccessorLagMs = 3'000;
+
 struct MountReport {
   MountId id = 0;
   // Set by the server. Empty if nobody has to log in.
@@ -40,6 +43,8 @@ struct MountReport {
   DatabaseId volume = 0;
   ApplicationReport application = {};
   bool is_cache_full = false;
+  // Set by the leader: a move has chosen this standby.
+  bool is_successor = false;
 
   // Such a report stays listed for a minute, since its host is often just started again.
   bool is_of_failed_host() const { return is_leaving && application.failures != 0; }
@@ -55,6 +60,8 @@ struct MountList {
 struct MountsCall {
   std::optional<MountReport> report = {};
   MountId id = 0;
+  // If not 0, that mount becomes the successor of this volume, if it is one of its hosts.
+  DatabaseId succeeds = 0;
 };
 
 }  // namespace quorate

@@ -19,6 +19,7 @@ Result<MountList> MountTable::serve(MountsCall call, Term term, std::int64_t now
     if (auto recorded = record(std::move(*call.report), now_us); !recorded) return fail(recorded);
     return MountList();
   }
+  if (call.succeeds != 0) name_successor(call, now_us);
   if (call.id == 0) forget_silent(now_us);
   const auto silent_ms = [now_us](std::int64_t at_us) { return (now_us - at_us) / 1'000; };
   MountList list{.others_silent_ms = silent_ms(since_us_)};
@@ -27,7 +28,9 @@ Result<MountList> MountTable::serve(MountsCall call, Term term, std::int64_t now
   for (auto mount = first; mount != end; ++mount) {
     // It has no lease any more.
     if (call.id != 0 && mount->second.report.is_leaving) continue;
-    list.mounts.emplace_back(mount->second.report).silent_ms = silent_ms(mount->second.at_us);
+    MountReport& listed = list.mounts.emplace_back(mount->second.report);
+    listed.silent_ms = silent_ms(mount->second.at_us);
+    listed.is_successor = now_us < mount->second.succeeds_until_us;
   }
   return list;
 }
@@ -52,7 +55,8 @@ Result<void> MountTable::record(MountReport report, std::int64_t now_us) {
       return fail(ErrorCode::overloaded, "Too many mounts are running. Stop some of them.");
   }
   Heard& heard = mounts_[report.id];
-  heard = {.report = std::move(report), .at_us = std::max(heard.at_us, now_us)};
+  heard.report = std::move(report);
+  heard.at_us = std::max(heard.at_us, now_us);
   return {};
 }
 
@@ -72,6 +76,13 @@ void MountTable::keep_failed(MountReport report, std::int64_t now_us) {
   }
   const MountId id = report.id;
   mounts_[id] = {.report = std::move(report), .at_us = now_us};
+}
+
+void MountTable::name_successor(const MountsCall& call, std::int64_t now_us) {
+  for (auto& [id, heard] : mounts_) {
+    if (heard.report.volume == call.succeeds)
+      heard.succeeds_until_us = id == call.id ? now_us + kSuccessionUs : 0;
+  }
 }
 
 void MountTable::forget_silent(std::int64_t now_us) {

@@ -18,6 +18,8 @@ class MountTable {
  public:
   static constexpr std::size_t kMostMounts = 20'000;
   static constexpr std::size_t kMostMountsOfUser = 1'000;
+  // As long as `quorate volume move` waits. A successor that cannot take over delays the others so.
+  static constexpr std::int64_t kSuccessionUs = 120'000'000;
 
   // Records the call's report, or returns the mounts that it asks for. Errors: overloaded,
   // not_permitted.
@@ -27,10 +29,12 @@ class MountTable {
   struct Heard {
     MountReport report;
     std::int64_t at_us = 0;
+    std::int64_t succeeds_until_us = 0;
   };
 
   Result<void> record(MountReport report, std::int64_t now_us);
   void keep_failed(MountReport report, std::int64_t now_us);
+  void name_successor(const MountsCall& call, std::int64_t now_us);
   void forget_silent(std::int64_t now_us);
 
   // Guards everything below.

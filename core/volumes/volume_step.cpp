@@ -31,6 +31,10 @@ void put_action(Encoder& out, const MoveStep& step) {
 
 void put_action(Encoder& /*out*/, const CollectStep& /*step*/) {}
 
+void put_action(Encoder& out, const SuccessorStep& step) {
+  out.put(step.mount);
+}
+
 PageOwner get_new_owner(Decoder& in) {
   PageOwner owner = get_owner(in);
   const auto is_control = [](unsigned char c) { return c < ' ' || c == '\x7f'; };
@@ -57,6 +61,7 @@ VolumeStep get_volume_step(Decoder& in) {
     case 3: return {ReleaseStep{.mount = in.get<MountId>()}};
     case 4: return {MoveStep{.mount = in.get<MountId>()}};
     case 5: return {CollectStep{}};
+    case 6: return {SuccessorStep{.mount = in.get<MountId>()}};
     default: in.refuse(); return {};
   }
 }

@@ -58,8 +58,16 @@ struct MoveStep {
 // version as it is.
 struct CollectStep {};
 
+// Asks that no other standby gets the volume once it is free, while this one is current. Only the
+// leader's memory has that, so it never reaches an engine. The verdict is other_owner if the leader
+// knows no such host.
+struct SuccessorStep {
+  MountId mount = 0;
+};
+
 struct VolumeStep {
-  std::variant<CreateStep, TakeStep, CommitStep, ReleaseStep, MoveStep, CollectStep> action;
+  std::variant<CreateStep, TakeStep, CommitStep, ReleaseStep, MoveStep, CollectStep, SuccessorStep>
+      action;
 };
 
 struct StepOutcome {

@@ -52,6 +52,12 @@ class CatalogEntry {
     if (directory_ == nullptr) return done(MountList());
     directory_->call_mounts({.id = mount}, std::move(options), std::move(done));
   }
+  // See MountsCall::succeeds.
+  void name_successor(MountId mount, WriteOptions options,
+                      Database::Callback<MountList> done) const {
+    if (directory_ == nullptr) return done(MountList());
+    directory_->call_mounts({.id = mount, .succeeds = id_}, std::move(options), std::move(done));
+  }
 
  private:
   Cluster& cluster_;

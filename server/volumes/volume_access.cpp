@@ -1,5 +1,6 @@
 #include "server/volumes/volume_access.hpp"
 
+#include <algorithm>
 #include <tuple>
 
 #include "core/commands/command.hpp"
@@ -8,6 +9,7 @@
 #include "core/volumes/volume_rules.hpp"
 #include "server/api/database_description.hpp"
 #include "server/api/handler_tools.hpp"
+#include "server/api/mount_list.hpp"
 #include "server/mounts/mount_requests.hpp"
 
 namespace quorate::volume {
@@ -48,6 +50,7 @@ awaitable<Result<VolumeState>> VolumeAccess::read_state() {
 awaitable<Result<StepOutcome>> VolumeAccess::run(VolumeStep step) {
   if (const auto* creation = std::get_if<CreateStep>(&step.action)) return create(*creation);
   if (const auto* takeover = std::get_if<TakeStep>(&step.action)) return take(*takeover);
+  if (const auto* named = std::get_if<SuccessorStep>(&step.action)) return name_successor(*named);
   return write(std::move(step));
 }
 
@@ -73,10 +76,40 @@ awaitable<Result<StepOutcome>> VolumeAccess::take(TakeStep step) {
   if (!*is_free && obeys(VolumeRule::wait_out_lease))
     co_return StepOutcome{.verdict = StepOutcome::Verdict::other_owner, .state = *state};
   if (step.is_probe) co_return StepOutcome{.state = *state};
+  if (state->owner.mount == 0 || state->is_move_requested) {
+    const Result<bool> yields = co_await has_other_successor(step.owner.mount);
+    if (!yields) co_return fail(yields);
+    if (*yields)
+      co_return StepOutcome{.verdict = StepOutcome::Verdict::other_owner, .state = *state};
+  }
   step.epoch = state->epoch;
   step.version = state->version;
   VolumeStep checked{std::move(step)};
   co_return co_await write(std::move(checked));
+}
+
+awaitable<Result<bool>> VolumeAccess::has_other_successor(MountId mount) {
+  const Result<MountList> reports = co_await find_report(served_, 0, options_.deadline);
+  if (!reports) co_return fail(reports);
+  co_return std::ranges::any_of(reports_of(*reports, served_.access.id), [mount](const auto& host) {
+    return host.is_successor && host.id != mount && host.mode == "standby" && !is_silent(host) &&
+           host.lag_ms < kMaxSuccessorLagMs;
+  });
+}
+
+awaitable<Result<StepOutcome>> VolumeAccess::name_successor(SuccessorStep step) {
+  const Result<VolumeState> state = co_await read_state();
+  if (!state) co_return fail(state);
+  auto start = [&](Database::Callback<MountList> done) {
+    served_.entry.name_successor(step.mount, {.deadline = options_.deadline}, std::move(done));
+  };
+  const Result<MountList> reports =
+      co_await await_result<MountList>(options_.deadline, std::move(start));
+  if (!reports) co_return fail(reports);
+  StepOutcome outcome{.state = *state};
+  if (std::ranges::none_of(reports_of(*reports, served_.access.id), &MountReport::is_successor))
+    outcome.verdict = StepOutcome::Verdict::other_owner;
+  co_return outcome;
 }
 
 awaitable<Result<StepOutcome>> VolumeAccess::create(CreateStep step) {

@@ -25,6 +25,8 @@ class VolumeAccess {
   boost::asio::awaitable<Result<DatabaseInfo>> find();
   boost::asio::awaitable<Result<StepOutcome>> write(VolumeStep step);
   boost::asio::awaitable<Result<StepOutcome>> take(TakeStep step);
+  boost::asio::awaitable<Result<bool>> has_other_successor(MountId mount);
+  boost::asio::awaitable<Result<StepOutcome>> name_successor(SuccessorStep step);
   boost::asio::awaitable<Result<StepOutcome>> create(CreateStep step);
   boost::asio::awaitable<Result<void>> check_is_empty();
   boost::asio::awaitable<Result<DatabaseInfo>> mark(bool is_volume);

@@ -31,6 +31,7 @@ inline std::vector<std::string> sample_volume_messages() {
       encode(VolumeStep{ReleaseStep{1}}),
       encode(VolumeStep{MoveStep{1}}),
       encode(VolumeStep{CollectStep{}}),
+      encode(VolumeStep{SuccessorStep{1}}),
       encode(StepOutcome{StepOutcome::Verdict::other_epoch, true, state}),
       encode(VolumeQuery{StateQuery{}}),
       encode(VolumeQuery{ChangesQuery{1, false, 2}}),

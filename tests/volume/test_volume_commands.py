@@ -6,6 +6,7 @@ import json
 import os
 import pty
 import re
+import socket
 import stat
 import subprocess
 import sys
@@ -102,6 +103,17 @@ def test_a_move_needs_a_standby_and_waits_for_it(cluster, name, host, standby):
     first.wait_standby().stop()
     second.stop()
     assert "has no owner" in refusal(cluster, "move", name)
+
+
+def test_a_move_goes_to_the_chosen_standby(cluster, name, host, standby):
+    hosts = [host(), standby(), standby()]
+    for unclear in ("elsewhere", socket.gethostname()):
+        assert f":{hosts[2].path}" in refusal(cluster, "move", name, "--to", unclear)
+    assert hosts[0].is_owner()
+    # A host that has just left the volume lets the others go first, unless it is chosen.
+    for chosen in (hosts[2], hosts[0], hosts[1]):
+        quorate(cluster, "volume", "move", name, "--to", f"{socket.gethostname()}:{chosen.wait_standby().path}")
+        chosen.wait_owner()
 
 
 def test_without_a_backup_a_restore_changes_nothing(cluster, name, host):

@@ -17,6 +17,48 @@ constexpr std::chrono::milliseconds kMovePollPause{50};
 // A new leader knows a standby only from its next report.
 constexpr std::chrono::seconds kReportPatience{2};
 
+std::string place_of(const LiveHost& host) {
+  return host.host + ":" + host.directory;
+}
+
+// Returns those that --to names, or all without it.
+std::vector<LiveHost> chosen_standbys(const VolumeCall& call, std::vector<LiveHost> standbys) {
+  std::erase_if(standbys, [&call](const LiveHost& host) {
+    return !call.to.empty() && host.host != call.to && place_of(host) != call.to;
+  });
+  return standbys;
+}
+
+std::string places_of(const std::vector<LiveHost>& hosts) {
+  std::string text;
+  for (const LiveHost& host : hosts)
+    text += (text.empty() ? "" : ", ") + escaped_name(place_of(host));
+  return text;
+}
+
+// Returns the id of the standby that --to names.
+Result<std::string> name_successor(const VolumeCall& call, const LiveHosts& hosts,
+                                   PatientLink& link) {
+  const auto refuse = [](const std::string& why) {
+    return fail(ErrorCode::precondition_failed, why + " Nothing has moved.");
+  };
+  const std::vector<LiveHost> chosen = chosen_standbys(call, hosts.standbys);
+  if (chosen.size() != 1) {
+    return refuse("--to must name one standby of the volume " + call.name + ". It has " +
+                  places_of(hosts.standbys) + ".");
+  }
+  const LiveHost& host = chosen.front();
+  if (host.lag_ms >= kMaxSuccessorLagMs)
+    return refuse("The standby on " + escaped_name(host.host) + " is still catching up.");
+  const Result<StepOutcome> named =
+      link.step({SuccessorStep{.mount = parse_database_id(host.id).value_or(0)}});
+  if (!named && named.error().code != ErrorCode::malformed_request) return fail(named);
+  if (named && named->verdict == StepOutcome::Verdict::done) return host.id;
+  return refuse(
+      "The leader has not accepted that standby. It has just left, or a node runs an earlier "
+      "release.");
+}
+
 }  // namespace
 
 Result<void> move_volume(VolumeCall& call, const FoundVolume& volume) {
@@ -29,12 +71,15 @@ Result<void> move_volume(VolumeCall& call, const FoundVolume& volume) {
   Result<LiveHosts> hosts;
   poll_until(SteadyTime::clock::now() + kReportPatience, kMovePollPause, [&] {
     hosts = find_live_hosts(call);
-    return !hosts || !hosts->standbys.empty();
+    return !hosts || !chosen_standbys(call, hosts->standbys).empty();
   });
   if (!hosts) return fail(hosts);
   if (hosts->standbys.empty())
     return refuse("has no standby. Start `quorate run` on another host.");
   PatientLink link(call.server.cluster(), volume.address);
+  const Result<std::string> successor =
+      call.to.empty() ? std::string() : name_successor(call, *hosts, link);
+  if (!successor) return fail(successor);
   if (auto asked = link.step({MoveStep{.mount = former.mount}}); !asked) return fail(asked);
   Result<VolumeState> state;
   const bool has_changed =
@@ -49,6 +94,10 @@ Result<void> move_volume(VolumeCall& call, const FoundVolume& volume) {
   if (state->owner.host == former.host &&
       std::ranges::count(hosts->standbys, owner, &LiveHost::id) == 0)
     return refuse("is on " + escaped_name(former.host) + " again, because no standby took it.");
+  if (!successor->empty() && owner != *successor) {
+    return refuse("has gone to another standby, on " + escaped_name(state->owner.host) +
+                  ". The chosen one fell behind, or the leader has changed.");
+  }
   std::cout << "moved " << call.name << " from " << escaped_name(former.host) << " to "
             << escaped_name(state->owner.host) << "\n";
   return {};

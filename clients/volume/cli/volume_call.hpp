@@ -16,6 +16,8 @@ struct VolumeCall : ServerFlags {
   std::string path;
   // A time or an index, or empty.
   std::string at;
+  // The standby that `move` chooses, or empty.
+  std::string to;
   bool is_confirmed = false;
   // What `export` saves; empty for all.
   std::vector<std::string> chosen_paths;

@@ -108,8 +108,11 @@ void add_commands_to(CLI::App& group, std::function<int()>& chosen) {
       ->type_name("PATH")
       ->check(emptiness_problem);
   add_point_in_time(save, *call);
-  named(
-      add("move", "Move a volume and its application to a standby", on_found_volume<move_volume>));
+  named(add("move", "Move a volume and its application to a standby", on_found_volume<move_volume>))
+      .add_option("--to", call->to,
+                  "That standby, as `volume list` names it, or as HOST:DIRECTORY. By default, any.")
+      ->type_name("HOST")
+      ->check(emptiness_problem);
   CLI::App& restore =
       named(add("restore", "Put a volume back as it was, and keep a fork of it", restore_if_found));
   add_point_in_time(restore, *call)->required();

@@ -8,8 +8,6 @@
 namespace quorate::volume {
 namespace {
 
-constexpr std::int64_t kMaxSuccessorLagMs = 3'000;
-
 std::optional<LiveHost> live_host_in(const JsonTree& host) {
   if (!host.is_object() || host.value("is_silent", true)) return std::nullopt;
   return LiveHost{.id = host.value("id", ""),

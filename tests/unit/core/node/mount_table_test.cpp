@@ -42,6 +42,20 @@ TEST_CASE("a host that has left after a failure is listed once for a minute, wit
   CHECK(table.serve({}, 1, 61 * kOneSecondUs)->mounts.empty());
 }
 
+TEST_CASE("a volume's successor is one of its own hosts, and stays so for a limited time") {
+  MountTable table;
+  const auto is_successor = [&table](std::int64_t now_us) {
+    REQUIRE(table.serve({.report = MountReport{.id = 1, .volume = 9}}, 1, now_us));
+    return table.serve({.id = 1}, 1, now_us)->mounts.at(0).is_successor;
+  };
+  CHECK_FALSE(is_successor(0));
+  REQUIRE(table.serve({.id = 1, .succeeds = 8}, 1, 0));
+  CHECK_FALSE(is_successor(0));
+  REQUIRE(table.serve({.id = 1, .succeeds = 9}, 1, 0));
+  CHECK(is_successor(kOneSecondUs));
+  CHECK_FALSE(is_successor(MountTable::kSuccessionUs));
+}
+
 TEST_CASE("a user can neither renew another's mount nor keep others from mounting") {
   MountTable table;
   for (MountId id = 1; id <= MountTable::kMostMountsOfUser; ++id)
