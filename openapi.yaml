@@ -9068,7 +9068,9 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/SettingRemark'
-          description: A node's own value differs from the cluster's, or, without one, from another data node's.
+          description: |
+            A node's own value differs from the cluster's, or, without one, from another data node's. Or it has another
+            directory at the path of `backup-to`.
         problems:
           type: array
           items:

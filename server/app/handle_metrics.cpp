@@ -325,6 +325,9 @@ HandlerResult get_metrics(const ClusterServices& services, const HttpRequest& re
                  "Data nodes that lack a usable backup-to in a cluster that has had backups.",
                  static_cast<double>(*lacking));
   }
+  append_gauge(out, "quorate_backup_split",
+               "1 if nodes have different directories at the path of the cluster's backup-to.",
+               settings.is_backup_split ? 1 : 0);
   if (const auto failures = services.settings.applied().backup_failures())
     append_backup(out, *failures);
   co_return response;

@@ -18,6 +18,7 @@ void put_note(Encoder& out, const SettingsReport& report) {
   for (const SettingMistake& each : report.problems) put_note_texts(out, {each.name, each.detail});
   out.put(static_cast<std::uint32_t>(report.lacking_secrets.size()));
   for (const std::string& name : report.lacking_secrets) put_note_texts(out, {name});
+  put_note_texts(out, {report.directory_id});
 }
 
 void put_note(Encoder& out, const SecretCopy& copy) {
@@ -48,6 +49,7 @@ SettingsReport get_settings_report(Decoder& in) {
     report.problems.push_back({.name = in.get_string(), .detail = in.get_string()});
   for (auto left = in.get_count(sizeof(std::uint32_t)); left != 0; --left)
     report.lacking_secrets.push_back(in.get_string());
+  if (!in.at_end()) report.directory_id = in.get_string();
   return report;
 }
 

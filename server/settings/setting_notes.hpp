@@ -30,6 +30,8 @@ struct SettingsReport {
   std::vector<SettingMistake> problems = {};
   // Members respond with a SecretCopy.
   std::vector<std::string> lacking_secrets = {};
+  // Of the directory that the cluster's backup-to names there. Empty if it is not known.
+  std::string directory_id = {};
   bool operator==(const SettingsReport&) const = default;
 };
 

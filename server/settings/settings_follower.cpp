@@ -6,6 +6,7 @@
 
 #include "config/setting_values.hpp"
 #include "core/coordinator/blocking_call.hpp"
+#include "server/backup/stores/directory_id.hpp"
 #include "server/legacy/release_note.hpp"
 
 namespace quorate {
@@ -29,6 +30,11 @@ std::map<std::string, OwnSetting> shown_own_settings(const LoadedConfig& own) {
     shown[name] = {.value = std::move(text), .source = given.place};
   }
   return shown;
+}
+
+Result<std::string> try_and_identify(const std::string& target, const std::stop_token& stop) {
+  if (auto tried = try_backup_target(target, stop); !tried) return fail(tried);
+  return target.starts_with('/') ? find_directory_id(target) : "";
 }
 
 }  // namespace
@@ -89,8 +95,11 @@ void SettingsFollower::follow(const std::stop_token& stop) {
     if (has_changed || retries) apply(now, has_changed);
     applied_version_ = report_.version = known->version;
   }
+  if (is_round && has_other_directory())
+    next_attempt_ = std::min(next_attempt_, attempted_at_ + kTargetRetryTime);
   watch_backup_target(stop);
   SettingsReport report = report_;
+  report.directory_id = directory_id_;
   if (!target_failure_.empty())
     report.problems.push_back({.name = "backup-to", .detail = target_failure_});
   if (!is_round && report == published_) return;
@@ -121,17 +130,29 @@ void SettingsFollower::apply(const ClusterSettings::Values& now, bool has_change
 void SettingsFollower::watch_backup_target(const std::stop_token& stop) {
   const SteadyTime now = SteadyTime::clock::now();
   if (attempt_.valid() && attempt_.wait_until(now) == std::future_status::ready) {
-    const Result<void> tried = attempt_.get();
+    const Result<std::string> tried = attempt_.get();
+    attempted_at_ = now;
+    directory_id_ = tried.value_or("");
     target_failure_ = tried ? "" : tried.error().message;
     next_attempt_ = tried ? now + kTargetCheckTime : now + kTargetRetryTime;
   }
   if (target_ != tried_target_) {
     target_failure_.clear();
+    directory_id_.clear();
     next_attempt_ = now;
   }
   if (target_.empty() || attempt_.valid() || now < next_attempt_) return;
   tried_target_ = target_;
-  attempt_ = std::async(std::launch::async, try_backup_target, target_, stop);
+  attempt_ = std::async(std::launch::async, try_and_identify, target_, stop);
+}
+
+// The other directory may be the shared one, which is about to be mounted here too.
+bool SettingsFollower::has_other_directory() const {
+  if (directory_id_.empty()) return false;
+  return std::ranges::any_of(
+      peers_.reports(running_.cluster().known_status()), [this](const auto& each) {
+        return !each.second.directory_id.empty() && each.second.directory_id != directory_id_;
+      });
 }
 
 void SettingsFollower::keep_compatibility(const std::stop_token& stop) {

@@ -33,6 +33,7 @@ class SettingsFollower {
   void follow(const std::stop_token& stop);
   void apply(const ClusterSettings::Values& now, bool has_changed);
   void watch_backup_target(const std::stop_token& stop);
+  bool has_other_directory() const;
   void keep_compatibility(const std::stop_token& stop);
 
   RunningCluster& running_;
@@ -54,8 +55,11 @@ class SettingsFollower {
   std::string target_;
   std::string tried_target_;
   std::string target_failure_;
+  std::string directory_id_;
   SteadyTime next_attempt_ = {};
-  std::future<Result<void>> attempt_;
+  SteadyTime attempted_at_ = {};
+  // Gives the directory's id.
+  std::future<Result<std::string>> attempt_;
   std::jthread thread_;
 };
 

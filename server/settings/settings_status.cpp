@@ -34,6 +34,21 @@ SettingRemark setting_difference(const std::string& node, const std::string& nam
   return {.name = name, .node = node, .detail = std::move(detail)};
 }
 
+void note_split_backup(SettingsStatus& status, const SettingsOverview& overview) {
+  const auto first = std::ranges::find_if(
+      overview.reports, [](const auto& each) { return !each.second.directory_id.empty(); });
+  for (const auto& [node, report] : overview.reports) {
+    if (report.directory_id.empty() || report.directory_id == first->second.directory_id) continue;
+    status.is_backup_split = true;
+    status.differences.push_back(
+        {.name = "backup-to",
+         .node = node,
+         .detail = "Node " + node + " has another directory for backups than node " + first->first +
+                   ". Each lacks what is written while the other leads. Use a shared directory or "
+                   "a bucket."});
+  }
+}
+
 }  // namespace
 
 SettingsStatus judge_settings(const SettingsOverview& overview, const ClusterStatus& cluster) {
@@ -64,6 +79,7 @@ SettingsStatus judge_settings(const SettingsOverview& overview, const ClusterSta
                                  .node = node.id,
                                  .detail = "Node " + node.id + ": " + problem.detail});
   }
+  note_split_backup(status, overview);
   return status;
 }
 

@@ -30,6 +30,8 @@ struct SettingsStatus {
   Compatibility compatibility = kNewestCompatibility;
   bool has_backup_target = false;
   bool backups_paused = false;
+  // Nodes have different directories at the path of backup-to. `differences` names them.
+  bool is_backup_split = false;
   // A node's own value differs from the cluster's, or, without one, from another data node's.
   std::vector<SettingRemark> differences = {};
   // A node cannot put a setting into effect.

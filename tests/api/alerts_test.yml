@@ -223,3 +223,14 @@ tests:
         exp_samples:
           - labels: 'ALERTS{alertname="QuorateVolumeLostStandby", alertstate="firing", job="quorate", severity="warning"}'
             value: 1
+
+  - name: each node has a backup directory of its own
+    interval: 1m
+    input_series:
+      - {series: 'quorate_backup_split{job="quorate", instance="a"}', values: 0 1x10}
+    promql_expr_test:
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 7m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateBackupSplit", alertstate="firing", job="quorate", severity="warning"}'
+            value: 1

@@ -37,6 +37,7 @@ def write_and_await_backup(cluster: Cluster, node: Node, sql: str) -> None:
     index = cluster.wait_writable(node, sql)["index"]
     assert wait_until(lambda: (node.status() or {}).get("backup", {}).get("index", 0) >= index, PATIENCE_S, 0.1)
     expect_status(node, 0, "Backup: up to date")
+    assert "another directory" not in run(node, "status").stdout
 
 
 def with_admin(make_cluster: Callable[..., Cluster], directory: Path, size: int = 3) -> Cluster:
@@ -117,6 +118,8 @@ def test_nodes_agree_or_are_named(make_cluster: Callable[..., Cluster], tmp_path
     obstacle.unlink()
     configure(first, "set", "backup-to", target)
     assert "Node n2 has another directory" in run(first, "config", "set", "backup-to", target).stderr
+    expect_status(third, 0, "Node n2 has another directory for backups than node n1")
+    assert "\nquorate_backup_split 1\n" in third.request("GET", "/metrics").text
     third.kill()
     assert "Node n3 has not confirmed" in first.request("PUT", "/v1/settings/backup-to", {"value": target}).text
     configure(first, "set", "max-statements", 1)

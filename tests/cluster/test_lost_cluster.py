@@ -51,7 +51,7 @@ def test_the_cluster_comes_back_with_its_databases_users_and_settings(tmp_path: 
         site.must("quorate node wait --count 3")
         assert sorted(site.nodes()) == ["n1", "n2", "n3"]
         assert "54321" in site.must("quorate config get statement-time-ms")
-        assert "paused" in first.run("quorate status").stdout and len(list(place.iterdir())) == 1
+        assert "paused" in first.run("quorate status").stdout and sum(each.is_dir() for each in place.iterdir()) == 1
         site.must(f"quorate config set backup-to {place}")
         wait_backed_up(site)
         assert site.must(f"quorate backup list --from {place}").count("encrypted with the key") == 2

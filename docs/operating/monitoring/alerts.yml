@@ -226,6 +226,17 @@ groups:
             A data node lacks --backup-to, and `quorate status` names it. Add the setting there, and restart the node
             (docs/operating/backups.md).
 
+      - alert: QuorateBackupSplit
+        expr: max by (job) (quorate_backup_split) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The nodes of {{ $labels.job }} do not share the directory of their backup
+          description: >-
+            The latest writes would be lost with the leader's machine. Mount the same storage at that path on all nodes, or
+            use a bucket (docs/operating/deployments.md).
+
       # QuorateBackupLate cannot fire without its metric.
       - alert: QuorateBackupGone
         expr: >-
