@@ -165,8 +165,13 @@ Result<void> NodeSettings::try_change(const SettingTrial& trial,
   const BackupOptions& backup = after.config.backup;
   if (backup.to.empty() || !(begins_backup || trial.name == "backup-key-file")) return {};
   if (auto writable = try_backup_target(backup.to, stop); !writable) return writable;
-  return with_backup_store(backup, stop,
-                           [&](BackupStore& store) { return try_backup_key(store, cluster_id); });
+  return with_backup_store(backup, stop, [&](BackupStore& store) {
+    const Result<void> fits = try_backup_key(store, cluster_id);
+    // A large bucket takes longer to list. The keeper checks the key too, without a time limit.
+    const bool is_late = !fits && fits.error().code == ErrorCode::io_error && store.is_cancelled &&
+                         !stop.stop_requested();
+    return is_late ? Result<void>() : fits;
+  });
 }
 
 }  // namespace quorate

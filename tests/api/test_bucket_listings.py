@@ -1,5 +1,6 @@
 """Listings of several pages, on servers that check signatures."""
 
+import time
 import urllib.parse
 
 from backups import EVERY, metric, restored_rows, run, wait_for_backup
@@ -58,6 +59,18 @@ def test_a_service_that_cannot_skip_the_databases_lists_them(make_server, tmp_pa
     with StrictBucket(BUCKET, KEY, SECRET) as bucket:
         pages, files = count_pages_with_databases(make_server, tmp_path, bucket)
     assert pages * bucket.PAGE >= files + 9
+
+
+def test_a_bucket_that_takes_long_to_list_can_be_set(make_server, tmp_path):
+    with StrictBucket(BUCKET, KEY, SECRET) as bucket:
+        server = make_server("--db", tmp_path / "data.db", *EVERY, environment=environment_for(bucket.url))
+        server.must_write("CREATE TABLE t (a)")
+        # Longer than the trial of a setting.
+        bucket.fault = lambda request: time.sleep(9) if "list-type" in request.target else None
+        done = run("config", "set", "backup-to", f"s3://{BUCKET}/large", "--url", server.url)
+        assert done.returncode == 0, done.stderr
+        bucket.fault = lambda _: None
+        wait_for_backup(server)
 
 
 def test_amazons_signature_covers_a_token_with_reserved_characters(make_server, tmp_path):
