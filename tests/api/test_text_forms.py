@@ -71,3 +71,10 @@ def test_lines_that_end_with_cr_alone_are_named(server):
     assert "CR alone" in server.post_raw("/v1/transactions", body, "application/x-ndjson").text
     cut = server.post_raw("/v1/transactions", b'{"statements":[\r\n', "application/x-ndjson").text
     assert "incomplete JSON" in cut and "CR alone" not in cut
+
+
+def test_the_metrics_escape_what_a_terminal_would_obey(make_server):
+    node = make_server()
+    node.must_write('CREATE TABLE "a\x1b[2Jb" (c)', 'INSERT INTO "a\x1b[2Jb" VALUES (1)')
+    metrics = node.get("/metrics").text
+    assert "\x1b" not in metrics and r"a\\u001b[2Jb" in metrics
