@@ -7,6 +7,7 @@
 #include <iostream>
 
 #include "clients/cpp/database_choice.hpp"
+#include "clients/cpp/variable_text.hpp"
 #include "common/json/base64.hpp"
 #include "core/text/line_ends.hpp"
 #include "core/text/text_decoder.hpp"
@@ -32,15 +33,6 @@ Result<std::string> read_first_line() {
   return std::string(take_line(rest).text);
 }
 
-// `$(cat FILE)` keeps the byte order mark and the CR of a file from Windows, and drops the NULs of
-// UTF-16.
-std::string_view token_in(std::string_view value) {
-  for (const std::string_view mark : {"\xEF\xBB\xBF", "\xFF\xFE", "\xFE\xFF"}) {
-    if (value.starts_with(mark)) value.remove_prefix(mark.size());
-  }
-  return take_line(value).text;
-}
-
 }  // namespace
 
 Result<std::string> read_password(const std::string& user) {
@@ -63,12 +55,14 @@ CLI::App& add_client_command(CLI::App& parent, const std::string& name,
       .add_option("--url", flags->server.options.url,
                   "The server, or nodes of the cluster with commas between them.")
       ->envname("QUORATE_URL")
+      ->transform(variable_text)
       ->type_name("URL")
       ->default_str(flags->server.options.url);
   command
       .add_option("--ca", flags->server.options.authorities,
                   "The certificate of the CA that has signed the server's (PEM).")
       ->envname("QUORATE_CA")
+      ->transform(variable_text)
       ->type_name("FILE");
   command
       .add_option("--login", flags->login,
@@ -88,7 +82,7 @@ CLI::App& add_client_command(CLI::App& parent, const std::string& name,
         options.database = *database;
       }
       if (const char* token = std::getenv("QUORATE_TOKEN"); token != nullptr)
-        flags->server.options.authorization = "Bearer " + std::string(token_in(token));
+        flags->server.options.authorization = "Bearer " + variable_text(token);
       if (!flags->login.empty()) {
         const Result<std::string> password = read_password(flags->login);
         if (!password) return report_failure(password.error().message);

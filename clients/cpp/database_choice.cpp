@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <ranges>
 
+#include "clients/cpp/variable_text.hpp"
 #include "core/cluster/database_info.hpp"
 
 namespace quorate {
@@ -11,10 +12,11 @@ namespace quorate {
 Result<std::string> choose_database(const std::string& option) {
   if (!option.empty()) return option;
   const char* const variable = std::getenv("QUORATE_DATABASE");
-  if (variable == nullptr || *variable == '\0') return std::string();
-  if (const std::string problem = database_name_problem(variable); !problem.empty())
+  std::string name = variable == nullptr ? "" : variable_text(variable);
+  if (name.empty()) return name;
+  if (const std::string problem = database_name_problem(name); !problem.empty())
     return fail(ErrorCode::malformed_request, "QUORATE_DATABASE: " + problem);
-  return std::string(variable);
+  return name;
 }
 
 std::string used_part_of(std::string_view path) {

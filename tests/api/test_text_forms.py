@@ -78,3 +78,12 @@ def test_the_metrics_escape_what_a_terminal_would_obey(make_server):
     node.must_write('CREATE TABLE "a\x1b[2Jb" (c)', 'INSERT INTO "a\x1b[2Jb" VALUES (1)')
     metrics = node.get("/metrics").text
     assert "\x1b" not in metrics and r"a\\u001b[2Jb" in metrics
+
+
+def test_variables_may_come_from_a_file_with_cr_lf(make_server):
+    node = make_server()
+    assert quorate("db", "create", "shop", "--url", node.url).returncode == 0
+    done = quorate("sql", given=b"CREATE TABLE t (a);", QUORATE_URL=f"{node.url}\r", QUORATE_DATABASE="shop\r",
+                   QUORATE_CA="\r")
+    assert done.returncode == 0, done
+    assert node.get("/db/shop/v1/tables/t").status_code == 200

@@ -273,7 +273,7 @@ class Client:
 
 
 def _variable(name: str) -> str | None:
-    return os.environ.get(name) or None
+    return os.environ.get(name, "").removeprefix("\ufeff").rstrip("\r\n") or None
 
 
 def _to_body(request: Mapping[str, Any], deadline: Deadline) -> bytes:

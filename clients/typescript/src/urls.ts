@@ -3,7 +3,9 @@ const SEPARATOR = /,(?=\s*(?:https?:\/\/|,|$))/i;
 
 /** A variable of the environment, unless it is empty, or the runtime has none. */
 export function variable(name: string): string | undefined {
-  return (globalThis as { process?: { env?: Record<string, string | undefined> } }).process?.env?.[name] || undefined;
+  const value = (globalThis as { process?: { env?: Record<string, string | undefined> } }).process?.env?.[name];
+  // A file from Windows leaves a byte order mark and a CR.
+  return value?.trim() || undefined;
 }
 
 /** The URLs of the nodes, without a slash at the end. Each text may be a list with commas, as in QUORATE_URL. */
