@@ -71,7 +71,8 @@ Entry entry_at(Index index) {
 }  // namespace
 
 TEST_CASE_FIXTURE(StartedFollower, "the view has the end of the log before the first run") {
-  REQUIRE(around.write({.hard_state = {}, .truncate_from = {}, .append = {entry_at(1), entry_at(2)}}));
+  REQUIRE(
+      around.write({.hard_state = {}, .truncate_from = {}, .append = {entry_at(1), entry_at(2)}}));
   const ConsensusDriver restarted{{.raft = {.id = "b"},
                                    .executor = executor,
                                    .transport = around,
