@@ -30,7 +30,8 @@ class WatchedTask {
     if (must_end_.exchange(true)) return;
     told_.release();
     std::promise<void> next;
-    strand_.post([&] { next.set_value(); });
+    // Not on the strand, where it would be a further task that may not have ended yet.
+    thread_.post([&] { next.set_value(); });
     next.get_future().wait();
   }
 
