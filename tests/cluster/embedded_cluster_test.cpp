@@ -281,7 +281,9 @@ TEST_CASE(
   for (int i = 0; i < 24; ++i) {
     REQUIRE(write(*cluster, {"INSERT INTO big (value) VALUES (randomblob(3000000))"}));
   }
-  testing::IdleClock::let_pass(std::chrono::milliseconds(500));
+  const auto is_compacted = [](const NodeCounts& node) { return node.log_bytes < 60'000'000; };
+  REQUIRE(eventually(
+      [&] { return std::ranges::all_of(cluster->coordinator().counts().nodes, is_compacted); }));
   REQUIRE(cluster->stop());
   for (const NodeConfig& node : cluster->config().nodes) {
     auto log = FileLogStore::open(node.log);
