@@ -10,15 +10,16 @@ spec:
     - {name: http, port: 80, targetPort: http}
 ---
 apiVersion: apps/v1
-kind: StatefulSet
+# A StatefulSet would never replace the pod of a machine that has died.
+kind: Deployment
 metadata:
   name: uploads
 spec:
-  serviceName: uploads
   replicas: 2
-  # A standby is never ready, so nothing may wait for that.
-  podManagementPolicy: Parallel
-  updateStrategy: {type: OnDelete}
+  # A standby is never ready, so an update replaces only that, and waits until you delete the owner's pod.
+  strategy:
+    type: RollingUpdate
+    rollingUpdate: {maxSurge: 0, maxUnavailable: 1}
   selector:
     matchLabels: {app: uploads}
   template:
@@ -28,6 +29,9 @@ spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
       terminationGracePeriodSeconds: 60
+      tolerations:
+        - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 10}
+        - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 10}
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:

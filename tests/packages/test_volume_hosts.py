@@ -48,7 +48,8 @@ def test_docker_compose(start, installed, tmp_path):
 
 
 def test_kubernetes(start, installed, tmp_path):
-    service, hosts = (each["spec"] for each in yaml.safe_load_all((ROOT / "deploy/kubernetes-volume.yaml").read_text()))
+    objects = {each["kind"]: each["spec"] for each in yaml.safe_load_all((ROOT / "deploy/kubernetes-volume.yaml").read_text())}
+    service, hosts = objects["Service"], objects["Deployment"]
     pod = hosts["template"]["spec"]
     (copying,), (application,) = pod["initContainers"], pod["containers"]
     (port,), probe = application["ports"], application["readinessProbe"]["httpGet"]
