@@ -110,6 +110,7 @@ NodeReply ClusterClient::try_node(const std::string& url, const NodeRequest& req
   Result<FetchedResponse> response =
       nodes_->fetch_from(url, std::move(sent), [&](const FetchProgress& progress) {
         is_cancelled = is_cancelled_ || (request.is_unwanted && request.is_unwanted());
+        if (request.on_progress) request.on_progress(progress.moved_at);
         const bool may_leave = may_resend || !progress.is_sent;
         is_silent = watch.is_silent_for(may_leave ? kSilenceTime : kFinalSilenceTime, progress);
         return !is_cancelled && !is_silent;

@@ -39,6 +39,8 @@ struct NodeRequest {
   bool needs_given_url = false;
   // If given, the request is cancelled once it returns true.
   std::function<bool()> is_unwanted = {};
+  // If given, it is told again and again when bytes of a body have last moved.
+  std::function<void(SteadyTime)> on_progress = {};
 };
 
 struct NodeReply {

@@ -27,6 +27,8 @@ struct HostOptions {
   // See StandbyOptions.
   bool yields = false;
   FailureStreak failures = {};
+  // See OwnerWatch::Link.
+  unsigned stuck_turns = 0;
 };
 
 }  // namespace quorate::volume

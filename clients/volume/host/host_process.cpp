@@ -55,6 +55,7 @@ class HostProcess {
     lease_.leave();
     if (end && end->kind != OwnershipEnd::Kind::exited) {
       options_.yields = end->kind == OwnershipEnd::Kind::moved;
+      options_.stuck_turns = watch_->has_left_stuck() ? options_.stuck_turns + 1 : 0;
       application_.prepare_restart();
       if (auto stopped = restart_host(options_, server_.options); !stopped) end = fail(stopped);
     }
@@ -118,7 +119,10 @@ class HostProcess {
     follower_ = create_follower(cache_, link_.emplace(cluster_, volume->address));
     standby_.emplace(parts(), *follower_, standing);
     space_.emplace(cache_.path);
-    watch_.emplace(lease_, application_.rounds(), [this] { return can_be_succeeded(); });
+    watch_.emplace(
+        lease_, application_.rounds(),
+        OwnerWatch::Link{.steps = link_->stuck_steps(), .stuck_turns = options_.stuck_turns},
+        [this] { return can_be_succeeded(); });
     return opening.persist([this] { return lease_.start([this] { return describe(); }); });
   }
 

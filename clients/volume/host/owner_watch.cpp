@@ -14,16 +14,21 @@ constexpr mount::Millis kOwnerCheckPause{100};
 constexpr mount::Millis kTreeVisitPause{500};
 constexpr mount::Millis kSuccessorCheckPause{1'000};
 constexpr mount::Millis kMinReportedStall{1'000};
-// A busy disk can take seconds for one call. With the default lease, a standby takes over after 12
-// s.
+// A busy disk can take seconds for one call. The default lease adds 4 s.
 constexpr mount::Millis kMaxOwnerStall{8'000};
+// The first two take 7 s for a small commit, and 15 s for the largest. Later ones take 8 to 20 s.
+constexpr unsigned kMinStuckAttempts = 2;
+constexpr unsigned kMaxStuckAttempts = 8;
+// A report is due every 400 ms.
+constexpr mount::Millis kMaxReportGap{1'500};
 
 }  // namespace
 
-OwnerWatch::OwnerWatch(mount::MountLease& lease, StallWatch& rounds,
+OwnerWatch::OwnerWatch(mount::MountLease& lease, StallWatch& rounds, Link link,
                        std::function<bool()> has_successor)
     : lease_(lease),
       rounds_(rounds),
+      link_(link),
       has_successor_(std::move(has_successor)),
       checker_(repeat_in_background([this](const std::stop_token&) { return check(); })) {}
 
@@ -42,22 +47,31 @@ mount::Millis OwnerWatch::stalled_for() const {
   return silence < kMinReportedStall ? mount::Millis(0) : silence;
 }
 
+bool OwnerWatch::is_link_stuck(SteadyTime now) {
+  // The cluster may be away for all hosts.
+  if (!was_withheld_ && now > lease_.heard_at() + kMaxReportGap) link_.steps.excuse(now);
+  return link_.steps.count() >= std::min(kMinStuckAttempts + link_.stuck_turns, kMaxStuckAttempts);
+}
+
 SteadyTime OwnerWatch::check() {
   const SteadyTime now = mount::Clock::now();
   const std::int64_t now_us =
       std::chrono::floor<std::chrono::microseconds>(now.time_since_epoch()).count();
   rounds_.check(now_us);
   if (has_tree_) tree_watch_.check(now_us);
-  const bool is_stalled = stalled_for() >= kMaxOwnerStall;
+  const bool is_stuck = is_link_stuck(now);
+  const bool is_stalled = is_stuck || stalled_for() >= kMaxOwnerStall;
   if (!is_stalled || now >= successor_check_due_) {
     successor_check_due_ = is_stalled ? now + kSuccessorCheckPause : SteadyTime();
     const bool withholds = is_stalled && has_successor_();
     // First, because the log may be on the same disk.
     lease_.set_withheld(withholds);
-    if (!std::exchange(was_withheld_, withholds) && withholds)
-      spdlog::warn(
-          "This host makes no progress, so it leaves the volume to a standby. Its cache's disk may "
-          "hang.");
+    if (withholds && is_stuck) has_left_stuck_ = true;
+    if (!std::exchange(was_withheld_, withholds) && withholds) {
+      spdlog::warn("This host makes no progress, so it leaves the volume to a standby. {}",
+                   is_stuck ? "Its reports reach the cluster, but its commits do not."
+                            : "Its cache's disk may hang.");
+    }
   }
   return now + kOwnerCheckPause;
 }

@@ -1,6 +1,7 @@
 // A lease shows only that one thread runs. So this watches the host's main thread and its tree,
-// both of which wait for the cache's disk. If one makes no progress, and a standby could take over,
-// the lease is no longer renewed. Waiting for the cluster is no stall: it holds neither of them up.
+// both of which wait for the cache's disk, and its commits. If one makes no progress, and a standby
+// could take over, the lease is no longer renewed. Waiting for the cluster is no stall: it holds
+// neither of the first two up, and a commit counts only if it gets no response while reports do.
 //
 // Threads: two of its own. The main thread calls it, but any may call stalled_for().
 #pragma once
@@ -9,6 +10,7 @@
 #include <thread>
 
 #include "clients/fuse/mount_lease.hpp"
+#include "clients/volume/link/stuck_steps.hpp"
 #include "clients/volume/tree/volume_tree.hpp"
 #include "core/host/stall_watch.hpp"
 
@@ -16,22 +18,35 @@ namespace quorate::volume {
 
 class OwnerWatch {
  public:
+  struct Link {
+    StuckSteps& steps;
+    // How often in a row this host has left the volume for that reason. The others may fare no
+    // better, so each time makes it wait for one more attempt.
+    unsigned stuck_turns = 0;
+  };
+
   // The references outlive it. The main thread beats `rounds` in each round of every wait.
-  OwnerWatch(mount::MountLease& lease, StallWatch& rounds, std::function<bool()> has_successor);
+  OwnerWatch(mount::MountLease& lease, StallWatch& rounds, Link link,
+             std::function<bool()> has_successor);
 
   // The tree outlives it.
   void follow(VolumeTree& tree);
   // 0 unless it is a second or more.
   mount::Millis stalled_for() const;
+  // Whether it has ever held back the lease because commits did not get through.
+  bool has_left_stuck() const { return has_left_stuck_; }
 
  private:
   SteadyTime check();
+  bool is_link_stuck(SteadyTime now);
 
   mount::MountLease& lease_;
   StallWatch& rounds_;
+  const Link link_;
   const std::function<bool()> has_successor_;
   StallWatch tree_watch_;
   std::atomic<bool> has_tree_ = false;
+  std::atomic<bool> has_left_stuck_ = false;
   // Only the checking thread uses these.
   SteadyTime successor_check_due_;
   bool was_withheld_ = false;

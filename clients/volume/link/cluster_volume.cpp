@@ -70,7 +70,7 @@ Result<FoundVolume> find_or_create_volume(const ClusterClient& cluster, const st
 }
 
 Result<std::string> ClusterVolume::post(std::string_view route, std::string body,
-                                        std::atomic<unsigned>& failures) const {
+                                        std::atomic<unsigned>& failures, StuckSteps* stuck) const {
   // A first attempt is short, so that a leader that is cut off costs little.
   constexpr Backoff<> kTimes{.first = std::chrono::seconds(2), .longest = std::chrono::seconds(16)};
   constexpr std::size_t kBytesPerMs = 1'000;
@@ -81,6 +81,8 @@ Result<std::string> ClusterVolume::post(std::string_view route, std::string body
   const auto time =
       kTimes.after_failures(attempt) + std::chrono::milliseconds(body.size() / kBytesPerMs);
   const auto began = std::chrono::steady_clock::now();
+  const std::size_t bytes = body.size();
+  SteadyTime moved_at = began;
   Result<std::string> response =
       cluster_.try_for_body({.path = "/db/" + url_encoded(address_.name) + std::string(route) +
                                      "?id=" + database_id_text(address_.id) +
@@ -90,12 +92,20 @@ Result<std::string> ClusterVolume::post(std::string_view route, std::string body
                              // Otherwise, curl waits for 100 Continue before it sends a large body.
                              .headers = {"Expect:"},
                              .resending = Resending::safe,
-                             .time = time + kResponseTime});
+                             .time = time + kResponseTime,
+                             .on_progress = [&moved_at](SteadyTime at) { moved_at = at; }});
+  const auto ended = std::chrono::steady_clock::now();
+  if (stuck != nullptr) {
+    // The kernel takes the first bytes at once, whatever becomes of them.
+    const bool is_stuck =
+        !response && ended >= began + time + kResponseTime / 2 && moved_at < began + time / 2;
+    stuck->note({.bytes = bytes, .began = began, .ended = ended, .is_stuck = is_stuck});
+  }
   if (response) {
     failures = 0;
     return response;
   }
-  if (std::chrono::steady_clock::now() - began > time / 2) failures = attempt;
+  if (ended - began > time / 2) failures = attempt;
   Error& error = response.error();
   if (error.reason == ErrorReason::unknown_database) {
     error.message =
@@ -109,12 +119,14 @@ Result<std::string> ClusterVolume::post(std::string_view route, std::string body
 }
 
 Result<VolumeReply> ClusterVolume::try_query(const VolumeQuery& query) {
-  const Result<std::string> reply = post("/v1/volume/query", encode(query), failed_queries_);
+  const Result<std::string> reply =
+      post("/v1/volume/query", encode(query), failed_queries_, nullptr);
   return reply ? decode_volume_reply(*reply) : fail(reply);
 }
 
 Result<StepOutcome> ClusterVolume::try_step(const VolumeStep& step) {
-  const Result<std::string> outcome = post("/v1/volume", encode(step), failed_steps_);
+  const Result<std::string> outcome =
+      post("/v1/volume", encode(step), failed_steps_, &stuck_steps_);
   return outcome ? decode_step_outcome(*outcome) : fail(outcome);
 }
 

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "clients/cpp/cluster_client.hpp"
+#include "clients/volume/link/stuck_steps.hpp"
 #include "clients/volume/link/volume_link.hpp"
 #include "core/cluster/database_id.hpp"
 
@@ -41,6 +42,7 @@ class ClusterVolume final : public VolumeLink {
       : cluster_(cluster), address_(std::move(address)) {}
 
   const VolumeAddress& address() const { return address_; }
+  StuckSteps& stuck_steps() { return stuck_steps_; }
 
   Result<VolumeReply> try_query(const VolumeQuery& query) override;
   // A TakeStep gets `other_owner` while the owner's lease lasts.
@@ -48,13 +50,14 @@ class ClusterVolume final : public VolumeLink {
 
  private:
   Result<std::string> post(std::string_view route, std::string body,
-                           std::atomic<unsigned>& failures) const;
+                           std::atomic<unsigned>& failures, StuckSteps* stuck) const;
 
   const ClusterClient& cluster_;
   const VolumeAddress address_;
   // Those in a row that have run out of time. Each gives the next attempt more time.
   std::atomic<unsigned> failed_queries_ = 0;
   std::atomic<unsigned> failed_steps_ = 0;
+  StuckSteps stuck_steps_;
 };
 
 }  // namespace quorate::volume
