@@ -99,6 +99,11 @@ def serve(store, address, port, journals):
         def handle(self):
             for line in self.rfile:
                 verb, ledger, key = line.decode().split()
+                if verb == "GET":
+                    while self.rfile.readline().strip():
+                        pass
+                    self.wfile.write(b"HTTP/1.0 200 OK\r\n\r\n")
+                    return
                 try:
                     number = {"add": store.add, "remove": store.remove}[verb](ledger, key)
                 except (OSError, sqlite3.Error) as error:

@@ -22,6 +22,7 @@ class Request:
     # These stay None without a response.
     life: int | None = None
     number: int | None = None
+    answered_ns: int | None = None
 
 
 class UploadsClient:
@@ -60,6 +61,7 @@ class UploadsClient:
                     return False
                 response += received
         self.is_waiting = False
+        request.answered_ns = time.monotonic_ns()
         request.life, request.number = map(int, response.split())
         self.has_response.set()
         if request.verb == "add":

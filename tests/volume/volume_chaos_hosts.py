@@ -19,14 +19,16 @@ class SupervisedHost(Host):
     # The cuts of chaos_links.py treat it as such a mount.
     mode = "exclusive"
 
-    def __init__(self, cluster, folder, name, sync, *flags, lease_ms, has_own_sqlite):
+    def __init__(self, cluster, folder, name, sync, *flags, lease_ms, has_own_sqlite, has_health=False, **variables):
         public, private = cluster.network.take_ports(name)
         listening = self.address = (cluster.network.address(name), public)
         if sync == "response":
             flags, listening = (*flags, "--port", f"{self.address[0]}:{public}:{private}"), ("127.0.0.1", private)
+        if has_health:
+            flags = (*flags, "--health", "http://{}:{}/".format(*listening))
         command = [*(WITH_OWN_SQLITE if has_own_sqlite else []), *APPLICATION, "{dir}", *listening, folder]
         super().__init__(urls_of(cluster), folder, name, folder.name, "--sync", sync, *flags, command=command,
-                         lease_ms=lease_ms, prefix=cluster.network.command_prefix(name))
+                         lease_ms=lease_ms, prefix=cluster.network.command_prefix(name), **variables)
         self.clients, self.violations, self.expected_codes = [], [], set()
 
     def start_clients(self, rng, rate):

@@ -20,11 +20,11 @@ HURRIED_SHARE = 0.25
 class VolumePhase:
     """The volume is named as the directory. Close it in any case."""
 
-    def __init__(self, cluster, folder, rng, sync, *flags):
+    def __init__(self, cluster, folder, rng, sync, *flags, options_of=lambda _name: {}):
         self.cluster, self.folder, self.rng = cluster, folder, rng
         folder.mkdir()
         self.hosts = [SupervisedHost(cluster, folder, name, sync, *flags, lease_ms=lease_ms,
-                                     has_own_sqlite=name == HOSTS[0])
+                                     has_own_sqlite=name == HOSTS[0], **options_of(name))
                       for name, lease_ms in zip(HOSTS, LEASES_MS, strict=True)]
         self.counts = collections.Counter()
 
@@ -62,6 +62,9 @@ class VolumePhase:
         finally:
             links.close()
             self.counts["move, completed"] += faults.close()
+        self.end(faults.machine_pauses_ns)
+
+    def end(self, machine_pauses_ns=()):
         # A phase shows nothing without a takeover.
         if self.count_writers() == 1:
             max(self.hosts, key=Host.is_owner).kill()
@@ -69,7 +72,7 @@ class VolumePhase:
         for host in sorted(self.hosts, key=Host.is_owner):
             host.kill()
             host.end_clients()
-        self.counts["lives that ran beside the next"] += count_overlaps(self.journals(), faults.machine_pauses_ns)
+        self.counts["lives that ran beside the next"] += count_overlaps(self.journals(), machine_pauses_ns)
 
     def journals(self):
         return {int(path.stem): Journal(path).lines() for path in self.folder.glob("*.life")}
