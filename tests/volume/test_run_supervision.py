@@ -5,7 +5,7 @@ import signal
 import time
 
 from hosted import DIARY, outage, python_command, wait_command
-from volumes import SHORT_LEASE_MS, free_ports, is_alive, quorate
+from volumes import PATIENCE_S, SHORT_LEASE_MS, free_ports, is_alive, quorate, wait_until
 
 CRASHER = ["sh", "-c", "echo start >> {dir}/diary; echo running as $$.; exit 5"]
 # Each request commits. It fails while the file `sick` exists.
@@ -53,6 +53,17 @@ def test_hosts_take_turns_and_slow_down(host, standby):
     assert "The command has exited with 5." in second.log()
     # Both work during a pause.
     assert first.shell("wc -l < diary") == "7\n" and first.stop() == 0
+
+
+def test_failures_end_once_the_command_works_on_another_host(host, standby):
+    other = host()
+    first = standby("--restart", command=CRASHER)
+    assert other.stop() == 0
+    wait_command(first)
+    second = standby(command=DIARY).wait_owner()
+    assert wait_until(lambda: "no longer count" in first.log(), 60 + PATIENCE_S, 0.5)
+    second.stop()
+    first.wait_for(lambda: first.log().count("in a row on this host: 1.") == 2)
 
 
 def test_a_single_host_keeps_trying_and_can_be_moved_from(cluster, name, host, standby):

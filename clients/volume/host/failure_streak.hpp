@@ -1,5 +1,5 @@
 // The failures of a command on this host, since it last ran well. Each pause is a share of the
-// streak's age. So hosts that take turns slow down together, without knowing of each other.
+// streak's age. So hosts that take turns slow down together.
 //
 // Times are by since_boot(). It is passed on as bytes when the host restarts.
 #pragma once

@@ -94,6 +94,17 @@ class HostProcess {
     return has_successor(cluster_, link_->address(), lease_.owner().mount);
   }
 
+  // Otherwise, a single failure much later would get the longest pause.
+  void forget_mended_failures() {
+    constexpr std::chrono::seconds kMendedCheckPause{2};
+    if (options_.failures.count() == 0 || mount::Clock::now() < mended_check_due_) return;
+    if (has_sound_application(cluster_, link_->address())) {
+      spdlog::info("The command works on another host, so its failures here no longer count.");
+      options_.failures = {};
+    }
+    mended_check_due_ = mount::Clock::now() + kMendedCheckPause;
+  }
+
   OwnerNote note() const { return {cache_, options_.name}; }
 
   // The volume does not depend on it.
@@ -104,6 +115,7 @@ class HostProcess {
 
   Result<void> open() {
     const StandbyOptions standing{.yields = options_.yields, .check_host = [this] {
+                                    forget_mended_failures();
                                     return check_hides_no_files(options_.directory);
                                   }};
     const VolumeOpening opening(options_, cluster_, application_);
@@ -155,6 +167,7 @@ class HostProcess {
   std::optional<Ownership> ownership_;
   std::optional<OwnerWatch> watch_;
   std::optional<CacheSpace> space_;
+  SteadyTime mended_check_due_;
   std::atomic<bool> is_owner_ = false;
   // Other threads may use ownership_ from then on.
   std::atomic<bool> has_ownership_ = false;

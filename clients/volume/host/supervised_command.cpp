@@ -76,8 +76,11 @@ std::chrono::milliseconds SupervisedCommand::worked_for() const {
 
 void SupervisedCommand::report_running() {
   using State = ApplicationReport::State;
-  ApplicationReport report =
-      worked_for() < FailureStreak::kLongestPause ? report_.load() : ApplicationReport();
+  ApplicationReport report = report_;
+  if (worked_for() >= FailureStreak::kLongestPause) {
+    report = {};
+    failures_ = {};
+  }
   report.state = State::running;
   if (health_) {
     const HealthRecord record = health_->record();

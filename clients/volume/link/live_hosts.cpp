@@ -16,6 +16,16 @@ std::optional<LiveHost> live_host_in(const JsonTree& host) {
                   .lag_ms = host.value("lag_ms", std::int64_t{0})};
 }
 
+// Returns an empty object if the attempt fails.
+JsonTree try_to_describe(const ClusterClient& cluster, const VolumeAddress& volume) {
+  const Result<std::string> response =
+      cluster.try_for_body({.method = "GET",
+                            .path = "/db/" + url_encoded(volume.name) + "/v1/volume",
+                            .resending = Resending::safe});
+  JsonTree described = JsonTree::parse(response.value_or(""), nullptr, false);
+  return described.is_object() ? described : JsonTree::object();
+}
+
 }  // namespace
 
 LiveHosts live_hosts_in(const JsonTree& volume) {
@@ -31,15 +41,17 @@ LiveHosts live_hosts_in(const JsonTree& volume) {
 }
 
 bool has_successor(const ClusterClient& cluster, const VolumeAddress& volume, MountId mount) {
-  const Result<std::string> response =
-      cluster.try_for_body({.method = "GET",
-                            .path = "/db/" + url_encoded(volume.name) + "/v1/volume",
-                            .resending = Resending::safe});
-  if (!response) return false;
-  const LiveHosts hosts = live_hosts_in(JsonTree::parse(*response, nullptr, false));
+  const LiveHosts hosts = live_hosts_in(try_to_describe(cluster, volume));
   return hosts.owner_id == database_id_text(mount) &&
          std::ranges::any_of(hosts.standbys,
                              [](const LiveHost& host) { return host.lag_ms < kMaxSuccessorLagMs; });
+}
+
+bool has_sound_application(const ClusterClient& cluster, const VolumeAddress& volume) {
+  const JsonTree described = try_to_describe(cluster, volume);
+  const JsonTree owner = described.value("owner", JsonTree());
+  return owner.is_object() && described.value("health", JsonTree::object()).value("ok", false) &&
+         owner.value("application", JsonTree::object()).value("failures", 0) == 0;
 }
 
 }  // namespace quorate::volume
