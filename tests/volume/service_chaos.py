@@ -55,9 +55,13 @@ class ServicePhase(VolumePhase):
         return [each for each in self.requests() if each.life and each.answered_ns / 1e9 > began_s]
 
     def wait_healthy(self):
+        """Also for the preferred leader, and until earlier failures of the application no longer count."""
+        def is_healthy():
+            metrics = self.cluster.wait_leader("n1").request("GET", "/metrics").text
+            return (f'failures{{volume="{self.folder.name}"}} 0\n' in metrics and self.ask_status().code == 0
+                    and any(map(Host.is_standby, self.hosts)))
         self.wait_progress()
-        assert self.supervise_until(lambda: any(map(Host.is_standby, self.hosts)) and self.ask_status().code == 0,
-                                    RECOVERY_S), self.ask_status().text
+        assert self.supervise_until(lambda: is_healthy() or time.sleep(STATUS_PAUSE_S), RECOVERY_S), self.ask_status().text
 
     def endure(self, fault):
         """Causes the fault in a healthy service, and mends it once clients have been served again for a while."""
@@ -82,7 +86,7 @@ class ServicePhase(VolumePhase):
                     self.supervise_until(is_back, max(fault.back_within_s, MAX_UNNAMED_S) + 2 * SERVED_FOR_S)
             lasted_s = time.monotonic() - began
             responses_s = [each.answered_ns / 1e9 - began for each in self.responses_since(began)]
-        self.wait_healthy()
+        self.wait_progress()
         for each in samples:
             each.began_s, each.ended_s = each.began_s - began, each.ended_s - began
         return Observation(lasted_s, responses_s, samples, self.count_writers() == lives)
