@@ -52,7 +52,11 @@ def check_equal(cluster, database):
 
 def children_of(pid):
     found = []
-    for children in pathlib.Path(f"/proc/{pid}/task").glob("*/children"):
+    try:
+        lists = list(pathlib.Path(f"/proc/{pid}/task").glob("*/children"))
+    except OSError:
+        return []
+    for children in lists:
         try:
             found += map(int, children.read_text().split())
         except OSError:  # that thread has ended

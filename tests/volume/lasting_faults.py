@@ -1,5 +1,6 @@
 """Faults that neither end a process nor pass by themselves. Each is a context, within which it lasts."""
 
+import concurrent.futures
 import contextlib
 import dataclasses
 import signal
@@ -60,13 +61,13 @@ def repeated(step):
     def repeat():
         while not is_over.is_set():
             step(is_over)
-    thread = threading.Thread(target=repeat)
-    thread.start()
-    try:
-        yield
-    finally:
-        is_over.set()
-        thread.join()
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        repeating = pool.submit(repeat)
+        try:
+            yield
+        finally:
+            is_over.set()
+        repeating.result()
 
 
 def stalling(*machines):
