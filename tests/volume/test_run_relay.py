@@ -159,6 +159,32 @@ os._exit(0)
     assert host().shell("ls") == "after the response\n"
 
 
+def test_a_slow_client_gets_its_response_after_a_move(cluster, name, host, standby, ports):
+    ports.listener.close()
+    # It sends as much as the buffers on the way take, and ends when it is asked to.
+    first = host(*ports.flags(), command=python_command("""
+import socket
+listener = socket.create_server(("127.0.0.1", int(sys.argv[1])))
+print(f"running as {os.getpid()}.")
+served, sent = listener.accept()[0], 0
+served.settimeout(1)
+try:
+    while True:
+        sent += served.send(bytes(1 << 16))
+except TimeoutError:
+    print(f"sent {sent} bytes")
+signal.pause()
+""", ports.private))
+    wait_command(first)
+    client = ports.dial()
+    first.wait_log(" bytes")
+    second = standby(*ports.flags())
+    quorate(cluster, "volume", "move", name)
+    second.wait_owner()
+    assert f"sent {len(read_all(client))} bytes" in first.log()
+    first.wait_standby()
+
+
 def test_only_the_owner_listens(cluster, name, host, standby, ports):
     first, second = host(*ports.flags()), standby(*ports.flags("[::1]:"))
     check_fails(host(*ports.flags(), volume=f"{name}-other", waits=False), "Address already in use")

@@ -53,6 +53,7 @@ class HostProcess {
   int run() {
     Result<OwnershipEnd> end = stand_by_and_own();
     lease_.leave();
+    application_.deliver_responses();
     if (end && end->kind != OwnershipEnd::Kind::exited) {
       options_.yields = end->kind == OwnershipEnd::Kind::moved;
       options_.stuck_turns = watch_->has_left_stuck() ? options_.stuck_turns + 1 : 0;

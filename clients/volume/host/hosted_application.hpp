@@ -51,6 +51,9 @@ class HostedApplication {
   virtual Result<void> write_back() = 0;
   // Whether the relay still has responses to deliver.
   virtual bool has_responses() = 0;
+  // The command is gone, its changes are committed, and the permit is valid. What it has sent may
+  // still be delivered after close().
+  virtual void keep_responses() {}
   // After kill(): closes the ports. May be called without start().
   virtual void close() = 0;
   // After close(). Takes as long as the kernel needs to drop the files that it has cached.

@@ -16,6 +16,7 @@ namespace {
 constexpr std::chrono::seconds kWatchdogPause{1};
 constexpr std::chrono::seconds kMaxWriteBackTime{25};
 constexpr std::chrono::seconds kMaxKeeperExitTime{2};
+constexpr std::chrono::milliseconds kDeliveryPause{20};
 // If a commit takes longer, a failed health check may be the cluster's fault.
 constexpr std::chrono::seconds kPromptCommitTime{1};
 
@@ -127,8 +128,26 @@ bool LocalApplication::has_responses() {
   return relay_ != nullptr && relay_->has_responses();
 }
 
+// Without a command, the application may still run, and know nothing of the next owner.
+void LocalApplication::keep_responses() {
+  const MutexLock lock(relay_mutex_);
+  keeps_responses_ = !options_.command.empty() && relay_ != nullptr && relay_->has_responses();
+  if (keeps_responses_) relay_->finish();
+}
+
+void LocalApplication::deliver_responses() {
+  if (!keeps_responses_) return;
+  announce("The volume is free. Delivering the last responses.");
+  poll_until(mount::Clock::now() + stop_timeout(), kDeliveryPause, [this] {
+    poll_stop_request();
+    return !has_responses();
+  });
+  const MutexLock lock(relay_mutex_);
+  relay_.reset();
+}
+
 void LocalApplication::close() {
-  {
+  if (!keeps_responses_) {
     const MutexLock lock(relay_mutex_);
     relay_.reset();
   }

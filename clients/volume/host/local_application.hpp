@@ -39,10 +39,14 @@ class LocalApplication final : public HostedApplication {
   bool is_gone() override { return command_.process().is_gone(); }
   Result<void> write_back() override;
   bool has_responses() override EXCLUDES(relay_mutex_);
+  void keep_responses() override EXCLUDES(relay_mutex_);
   void close() override EXCLUDES(relay_mutex_);
   // Without a command, the mount stays. Once it is dead, it keeps applications from continuing in
   // the directory beneath.
   void unmount() override;
+
+  // After close(): waits for slow clients, at most for the stop timeout. The rest get a reset.
+  void deliver_responses() EXCLUDES(relay_mutex_);
 
   // One of these comes last. Only an orderly exit uncovers the directory.
   void prepare_exit(bool is_orderly);
@@ -65,6 +69,7 @@ class LocalApplication final : public HostedApplication {
   StallWatch rounds_;
   bool is_mounted_ = false;
   bool is_terminated_ = false;
+  bool keeps_responses_ = false;
 };
 
 }  // namespace quorate::volume

@@ -110,9 +110,9 @@ Result<void> Ownership::flush() {
   const std::uint64_t ticket = shipper_->request_all();
   if (auto sent = wait_until(deadline(), [&] { return shipper_->wait_for(ticket, {}); }); !sent)
     return sent;
-  // A client that is too slow gets a reset.
   [[maybe_unused]] const Result<void> drained =
       wait_until(mount::Clock::now() + kMaxDrainTime, [&] { return !application.has_responses(); });
+  if (written && permit_.is_valid()) application.keep_responses();
   return written;
 }
 

@@ -14,18 +14,23 @@ class ResponseGate {
   ResponseGate(Shipper& shipper, const RunPermit& permit) : shipper_(shipper), permit_(permit) {}
 
   // Call it after the bytes, or the end of their stream, have been read.
-  std::uint64_t take_ticket() const { return shipper_.request_all(); }
+  std::uint64_t take_ticket() const { return is_open_ ? 0 : shipper_.request_all(); }
 
   void expect_responses(std::size_t count) const { shipper_.expect_tickets(count); }
   // Waits for the ticket's commit up to the limit, but never for the lease.
   bool lets_pass(std::uint64_t ticket, std::chrono::milliseconds limit = {}) const {
+    if (is_open_) return true;
     return (!obeys(VolumeRule::hold_responses) || shipper_.wait_for(ticket, limit)) &&
            (!obeys(VolumeRule::respond_under_lease) || permit_.is_valid());
   }
+  // Lets all bytes pass from now on. The application must have ended under the permit, and all of
+  // its changes must be committed. No other call may be under way.
+  void open() { is_open_ = true; }
 
  private:
   Shipper& shipper_;
   const RunPermit& permit_;
+  bool is_open_ = false;
 };
 
 }  // namespace quorate::volume

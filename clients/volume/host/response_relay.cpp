@@ -49,6 +49,13 @@ class EpollRelay final : public ResponseRelay {
     return {};
   }
 
+  void finish() override {
+    thread_ = {};
+    listeners_.clear();
+    gate_.open();
+    thread_ = std::jthread(std::bind_front(&EpollRelay::serve, this));
+  }
+
   bool has_responses() const override { return responding_ != 0; }
   void wake() const override { ::eventfd_write(wake_.get(), 1); }
 
@@ -133,7 +140,7 @@ class EpollRelay final : public ResponseRelay {
   }
 
   const RelayOptions options_;
-  const ResponseGate gate_;
+  ResponseGate gate_;
   const std::size_t max_connections_ = max_relayed_connections();
   const OwnedDescriptor poller_{::epoll_create1(EPOLL_CLOEXEC)};
   const OwnedDescriptor wake_{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};

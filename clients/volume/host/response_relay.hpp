@@ -21,6 +21,8 @@ class ResponseRelay {
   // Closes the ports, and resets the connections.
   virtual ~ResponseRelay() = default;
 
+  // Closes the ports, and continues the connections with an open gate. See ResponseGate::open().
+  virtual void finish() = 0;
   // Makes it try the gate again at once.
   virtual void wake() const = 0;
   // Whether any client has yet to get the end of its stream.
