@@ -63,6 +63,14 @@ bool has_role_in(const Accounts& accounts, const Identity& identity, DatabaseId 
   return there && there->has_role;
 }
 
+bool is_admin_of(const Accounts& accounts, const Identity& identity, DatabaseId id,
+                 std::string_view name) {
+  if (identity.is_cluster_admin()) return true;
+  if (!identity.login) return false;
+  const Result<Identity> there = identity_in(accounts, *identity.login, identity.jwt, id, name);
+  return there && there->has_role && check_permission(*there, Permission::database_admin);
+}
+
 OwnDatabases own_databases(const Accounts& accounts, const Identity& identity) {
   OwnDatabases own;
   if (!identity.login) return own;

@@ -22,6 +22,10 @@ Result<Identity> identity_in(const Accounts& accounts, Login login, SharedValue<
 bool has_role_in(const Accounts& accounts, const Identity& identity, DatabaseId id,
                  std::string_view name);
 
+// The same for the role of an admin.
+bool is_admin_of(const Accounts& accounts, const Identity& identity, DatabaseId id,
+                 std::string_view name);
+
 // The databases besides `main` in which a client has a role. They may not exist.
 struct OwnDatabases {
   std::vector<DatabaseId> ids = {};

@@ -132,14 +132,19 @@ JsonTree mount_json(const MountReport& mount) {
 // A false standby would silence the alert of another tenant's volume, and a false failure would
 // raise it. An owner needs no such check, because the volume names it.
 boost::asio::awaitable<Result<void>> check_may_host(const ClusterServices& services,
-                                                    const HttpRequest& request, DatabaseId id) {
+                                                    const HttpRequest& request,
+                                                    const MountReport& report) {
   const Result<DatabaseDirectory*> directory = services.databases.directory();
   if (!directory) co_return fail(directory);
   const Result<DatabaseViewer> viewer = co_await DatabaseViewer::of(services, request);
   if (!viewer) co_return fail(viewer);
-  if (viewer->sees((*directory)->known_database(id).value_or(DatabaseInfo{.id = id})))
-    co_return Result<void>();
-  co_return fail(ErrorCode::not_permitted, "A host requires a role in its volume.");
+  const DatabaseInfo info =
+      (*directory)->known_database(report.volume).value_or(DatabaseInfo{.id = report.volume});
+  if (!viewer->sees(info))
+    co_return fail(ErrorCode::not_permitted, "A standby requires a role in its volume.");
+  if (report.is_of_failed_host() && !viewer->administers(info))
+    co_return fail(ErrorCode::not_permitted, "Only an admin of a volume may report its failure.");
+  co_return Result<void>();
 }
 
 }  // namespace
@@ -159,7 +164,7 @@ HandlerResult put_mount(const ClusterServices& services, const HttpRequest& requ
   Result<MountReport> report = decode_mount_report(request);
   if (!report) co_return fail(report);
   if (report->volume != 0 && (report->mode == "standby" || report->is_of_failed_host())) {
-    const Result<void> allowed = co_await check_may_host(services, request, report->volume);
+    const Result<void> allowed = co_await check_may_host(services, request, *report);
     if (!allowed) co_return fail(allowed);
   }
   MountsCall call{.report = std::move(*report)};

@@ -11,7 +11,7 @@ import pytest
 import requests
 from conftest import Server, assert_problem
 from page_client import OCTETS, Mount
-from tenants import ADMIN, create, must, send, serving_tenants, tenant, write
+from tenants import ADMIN, create, must, send, serving_tenants, tenant, token_of, write
 from test_database_commands import run
 from volume_client import (COLLECT, DONE, OTHER_EPOCH, OTHER_OWNER, OTHER_VERSION, Block, Host, Inode, Name,
                            new_owner)
@@ -190,6 +190,23 @@ def test_only_a_volumes_own_users_are_its_standbys(server: Server, owner: Host) 
     assert_problem(server.put("/v1/mounts/00000000000000a1", report, headers=stranger), 403, "not_permitted")
     must(server.put("/v1/mounts/00000000000000a2", report, headers=tenant(server, "keeper", **{owner.name: "admin"})))
     assert [each["id"] for each in must(server.get(f"/db/{owner.name}/v1/volume"))["standbys"]] == ["00000000000000a2"]
+
+
+def test_only_a_volumes_admins_report_its_failure(server: Server, owner: Host) -> None:
+    report = {"mode": "exclusive", "volume": must(server.get(f"/v1/databases/{owner.name}"))["id"]}
+    failed = {**report, "leaving": True, "application": {"state": "exited", "exit_code": 9, "failures": 7}}
+    for number, (role, status) in enumerate([("write", 403), ("admin", 200)], 1):
+        who, path = tenant(server, f"{role}r", **{owner.name: role}), f"/v1/mounts/{0xb0 + number:016x}"
+        must(server.put(path, report, headers=who))
+        assert server.put(path, failed, headers=who).status_code == status
+        health = must(server.get(f"/db/{owner.name}/v1/volume"))["health"]
+        assert (health.get("reason") == "application_failing") == (status == 200)
+
+
+def test_a_status_that_cannot_judge_the_applications_fails_if_it_is_asked_to(server: Server, owner: Host) -> None:
+    must(server.put("/v1/users/watcher", {"role": "read"}))
+    login = {"QUORATE_URL": server.url, "QUORATE_TOKEN": token_of(server, "watcher")}
+    assert "may not see" in run("status", "--applications", status=1, **login)
 
 
 @pytest.mark.parametrize("mark", ["0x51766f6c", "0X0051766F6C", "+1366716268", "'01366716268 text'", "1366716268.5"])

@@ -197,10 +197,17 @@ bool show_clients(Flags& flags, const JsonTree& cluster) {
     // The server has no volumes, or does not show them to this user.
     const ErrorCode code = volumes.error().code;
     if (!judges || code == ErrorCode::not_found || code == ErrorCode::not_supported ||
-        code == ErrorCode::not_permitted)
+        (code == ErrorCode::not_permitted && !flags.judges_applications))
       return true;
     report_failure("Cannot list the volumes. " + volumes.error().message);
     return false;
+  }
+  if (flags.judges_applications && volumes->empty()) {
+    if (const auto all = flags.server.send("GET", "/v1/volumes"); !all) {
+      report_failure(
+          "This login may not see any volume. That requires an admin of it or of the cluster.");
+      return false;
+    }
   }
   const bool passes = !judges || are_volumes_serving(*volumes);
   if (flags.is_json && !passes) std::cerr << volume_remarks(*volumes);

@@ -26,6 +26,10 @@ bool DatabaseViewer::sees(const DatabaseInfo& info) const {
   return !accounts_ || has_role_in(*accounts_, identity_, info.id, info.name);
 }
 
+bool DatabaseViewer::administers(const DatabaseInfo& info) const {
+  return !accounts_ || is_admin_of(*accounts_, identity_, info.id, info.name);
+}
+
 boost::asio::awaitable<Result<std::optional<std::vector<DatabaseId>>>> DatabaseViewer::others(
     const ClusterServices& services) const {
   using Ids = std::optional<std::vector<DatabaseId>>;

@@ -22,6 +22,7 @@ class DatabaseViewer {
 
   bool sees_main() const { return identity_.has_role; }
   bool sees(const DatabaseInfo& info) const;
+  bool administers(const DatabaseInfo& info) const;
   // Returns the value for DatabaseFilter::ids.
   boost::asio::awaitable<Result<std::optional<std::vector<DatabaseId>>>> others(
       const ClusterServices& services) const;
