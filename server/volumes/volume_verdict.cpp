@@ -21,13 +21,14 @@ const MountReport* most_failed_host(const VolumeStatus& status) {
   return worst != nullptr && worst->application.failures != 0 ? worst : nullptr;
 }
 
-Verdict failure_on(const MountReport& host) {
+Verdict failure_on(const MountReport& host, bool runs_again) {
   const ApplicationReport& application = host.application;
   std::string detail =
       "Its command has exited with " + std::to_string(application.exit_code) + " on " + host.host;
   if (application.failures > 1)
     detail += ", and has failed " + std::to_string(application.failures) + " times in a row";
-  return {.reason = HealthReason::application_failing, .detail = detail + "."};
+  return {.reason = HealthReason::application_failing,
+          .detail = detail + (runs_again ? ". It runs now, but not for a minute yet." : ".")};
 }
 
 Verdict judge_running_owner(const MountReport& owner) {
@@ -54,9 +55,10 @@ Verdict judge_volume(const VolumeStatus& status) {
     return {.reason = HealthReason::unreadable, .detail = status.state.error().message};
   const bool is_owned = has_running_owner(status);
   if (const MountReport* const host = most_failed_host(status)) {
-    if (!is_owned || status.owner->application.state == ApplicationReport::State::exited ||
-        host->application.failures >= kFailuresOfLoop)
-      return failure_on(*host);
+    using State = ApplicationReport::State;
+    const State state = is_owned ? status.owner->application.state : State::exited;
+    const bool runs = state == State::running || state == State::none;
+    if (!runs || host->application.failures >= kFailuresOfLoop) return failure_on(*host, runs);
   }
   if (is_owned) return judge_running_owner(*status.owner);
   if (status.owner) {

@@ -234,3 +234,17 @@ tests:
         exp_samples:
           - labels: 'ALERTS{alertname="QuorateBackupSplit", alertstate="firing", job="quorate", severity="warning"}'
             value: 1
+
+  - name: the last host of a volume ends, beside a fork that has never run
+    interval: 1m
+    input_series:
+      - {series: 'quorate_volumes{job="quorate", instance="a", state="ok"}', values: 2x19 1x90}
+      - {series: 'quorate_volumes{job="quorate", instance="a", state="no_owner"}', values: 0x4 1x14 2x90}
+    promql_expr_test:
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 18m}
+      - expr: 'ALERTS{alertstate="firing"}'
+        eval_time: 27m
+        exp_samples:
+          - labels: 'ALERTS{alertname="QuorateVolumeStopped", alertstate="firing", job="quorate", severity="warning"}'
+            value: 1
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 90m}

@@ -58,6 +58,12 @@ def test_a_host_that_a_service_manager_starts_again_and_again(cluster, name, hos
     assert f'quorate_volume_application_failures{{volume="{name}"}} 3' in metrics(cluster)
 
 
+def test_an_owner_that_cannot_start_its_command(cluster, host):
+    taken = f"127.0.0.1:{cluster.leader().http_port}:1"
+    assert host("--sync", "response", "--port", taken, command=DIARY, waits=False).process.wait(PATIENCE_S) == 1
+    wait_status(cluster, 1, "(application_failing)")
+
+
 def test_an_application_that_hangs_and_is_restarted(cluster, host):
     _, hanging = start_server(cluster, host, "--stop-timeout", "1s")
     wait_status(cluster, 0, "running")

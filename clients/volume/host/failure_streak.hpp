@@ -17,13 +17,15 @@ class FailureStreak {
   // A command that has worked for so long ends the streak.
   static constexpr Millis kLongestPause{60'000};
 
-  void add(Millis now, Millis worked_for) {
+  void add(Millis now, Millis worked_for, std::uint8_t exit_code = 0) {
+    exit_code_ = exit_code;
     if (worked_for >= kLongestPause || now - last_at_ > kMemory) count_ = 0;
     if (count_++ == 0) first_at_ = now;
     last_at_ = now;
   }
 
   std::uint32_t count() const { return count_; }
+  std::uint8_t last_exit_code() const { return exit_code_; }
   // Before the next start, on this host or another.
   Millis pause() const {
     return std::clamp((last_at_ - first_at_) / kAgeShare, kShortestPause, kLongestPause);
@@ -42,6 +44,7 @@ class FailureStreak {
   static constexpr Millis kMemory{30 * kLongestPause};
 
   std::uint32_t count_ = 0;
+  std::uint8_t exit_code_ = 0;
   Millis first_at_{0};
   Millis last_at_{0};
 };

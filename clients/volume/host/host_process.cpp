@@ -52,6 +52,7 @@ class HostProcess {
   // Returns the exit code.
   int run() {
     Result<OwnershipEnd> end = stand_by_and_own();
+    has_failed_ = !end;
     lease_.leave();
     application_.deliver_responses();
     if (end && end->kind != OwnershipEnd::Kind::exited) {
@@ -147,7 +148,13 @@ class HostProcess {
     report.volume = link_->address().id;
     const bool is_owner = is_owner_;
     if (!is_owner) report.mode = "standby";
-    if (is_owner && !options_.command.empty()) report.application = application_.report();
+    if (is_owner && !options_.command.empty()) {
+      report.application = application_.report();
+      // Such as a port that is taken. The host's exit code stands in for the command's.
+      if (has_failed_ && report.application.failures == 0)
+        report.application = {
+            .state = ApplicationReport::State::exited, .exit_code = EXIT_FAILURE, .failures = 1};
+    }
     report.is_cache_full = space_->is_full();
     mount::Millis lag = is_owner ? watch_->stalled_for() : standby_->lag();
     if (has_ownership_) lag = std::max(lag, ownership_->waiting_for());
@@ -170,6 +177,7 @@ class HostProcess {
   std::optional<CacheSpace> space_;
   SteadyTime mended_check_due_;
   std::atomic<bool> is_owner_ = false;
+  std::atomic<bool> has_failed_ = false;
   // Other threads may use ownership_ from then on.
   std::atomic<bool> has_ownership_ = false;
 };

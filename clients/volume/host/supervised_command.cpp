@@ -59,7 +59,7 @@ Result<std::optional<int>> SupervisedCommand::poll() {
   }
   const int exit_code = code->value_or(kKilledCode);
   const bool restarts = supervision_.restarts && !is_asked_to_end();
-  if (restarts) plan_restart();
+  if (restarts) plan_restart(static_cast<std::uint8_t>(exit_code));
   ApplicationReport exited{.state = ApplicationReport::State::exited};
   if (restarts || (exit_code != 0 && !is_asked_to_end())) {
     exited.exit_code = static_cast<std::uint8_t>(exit_code);
@@ -76,12 +76,10 @@ std::chrono::milliseconds SupervisedCommand::worked_for() const {
 
 void SupervisedCommand::report_running() {
   using State = ApplicationReport::State;
-  ApplicationReport report = report_;
-  if (worked_for() >= FailureStreak::kLongestPause) {
-    report = {};
-    failures_ = {};
-  }
-  report.state = State::running;
+  if (worked_for() >= FailureStreak::kLongestPause) failures_ = {};
+  ApplicationReport report{.state = State::running,
+                           .exit_code = failures_.last_exit_code(),
+                           .failures = failures_.count()};
   if (health_) {
     const HealthRecord record = health_->record();
     if (!record.has_passed()) report.state = State::starting;
@@ -120,9 +118,9 @@ void SupervisedCommand::report_exit(int code, bool was_expected) const {
 }
 
 // The volume stays mounted meanwhile, so that its files can be mended.
-void SupervisedCommand::plan_restart() {
+void SupervisedCommand::plan_restart(std::uint8_t exit_code) {
   process_.kill();
-  failures_.add(child::since_boot(), worked_for());
+  failures_.add(child::since_boot(), worked_for(), exit_code);
   health_.reset();
   kill_at_.reset();
   restart_at_ = SteadyTime::clock::now() + failures_.pause();

@@ -58,7 +58,7 @@ class SupervisedCommand {
   // Returns false if the command has not ended in time after a request.
   bool watch_running();
   void report_exit(int code, bool was_expected) const;
-  void plan_restart();
+  void plan_restart(std::uint8_t exit_code);
   std::chrono::milliseconds worked_for() const;
   void report_running();
   Result<std::optional<int>> restart_when_due();

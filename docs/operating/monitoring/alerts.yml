@@ -128,6 +128,19 @@ groups:
 
       # --- Have a look the same day ---
 
+      # Its hosts may have been stopped on purpose, or have failed and not been started again.
+      - alert: QuorateVolumeStopped
+        expr: |
+          sum by (job) (max by (job, state) (quorate_volumes{state=~"ok|no_standby"}))
+            < max_over_time(sum by (job) (max by (job, state) (quorate_volumes{state=~"ok|no_standby"}))[1h:1m])
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: A volume of {{ $labels.job }} that ran within the last hour has no owner
+          description: >-
+            `quorate volume list` shows which. If nobody has stopped it, the logs of its hosts say why they ended.
+
       # Only if more volumes lack one than at some time in the last day, since a single host may be intended.
       - alert: QuorateVolumeLostStandby
         expr: |

@@ -39,6 +39,7 @@ TEST_CASE("an application that runs again serves after one failure, but not afte
   CHECK(reason_with_owner(running, {host(ApplicationState::exited, 1)}) == HealthReason::none);
   for (const HealthReason reason :
        {reason_with_owner(host(ApplicationState::exited, 1)),
+        reason_with_owner(host(ApplicationState::starting, 1)),
         reason_with_owner(host(ApplicationState::running, 2)),
         reason_with_owner(running, {host(ApplicationState::exited, 2)})})
     CHECK(reason == HealthReason::application_failing);
