@@ -24,7 +24,8 @@ std::string place_of(const LiveHost& host) {
 // Returns those that --to names, or all without it.
 std::vector<LiveHost> chosen_standbys(const VolumeCall& call, std::vector<LiveHost> standbys) {
   std::erase_if(standbys, [&call](const LiveHost& host) {
-    return !call.to.empty() && host.host != call.to && place_of(host) != call.to;
+    return !call.to.empty() && host.host != call.to && place_of(host) != call.to &&
+           place_of(host) + "/" != call.to;
   });
   return standbys;
 }
@@ -44,8 +45,8 @@ Result<std::string> name_successor(const VolumeCall& call, const LiveHosts& host
   };
   const std::vector<LiveHost> chosen = chosen_standbys(call, hosts.standbys);
   if (chosen.size() != 1) {
-    return refuse("--to must name one standby of the volume " + call.name + ". It has " +
-                  places_of(hosts.standbys) + ".");
+    return refuse("--to must name one standby of the volume " + call.name +
+                  ". These report: " + places_of(hosts.standbys) + ".");
   }
   const LiveHost& host = chosen.front();
   if (host.lag_ms >= kMaxSuccessorLagMs)

@@ -110,7 +110,8 @@ void add_commands_to(CLI::App& group, std::function<int()>& chosen) {
   add_point_in_time(save, *call);
   named(add("move", "Move a volume and its application to a standby", on_found_volume<move_volume>))
       .add_option("--to", call->to,
-                  "That standby, as `volume list` names it, or as HOST:DIRECTORY. By default, any.")
+                  "That standby, as `volume list` names it, or as HOST:DIRECTORY. If it fails "
+                  "meanwhile, or without this, any.")
       ->type_name("HOST")
       ->check(emptiness_problem);
   CLI::App& restore =
