@@ -88,6 +88,8 @@ class Lane final : private HealthListener,
   std::uint64_t size_bytes() const { return size_bytes_; }
   std::size_t queued_writes() const { return replica_.queued_writes(); }
   std::size_t streams() const { return replica_.streams(); }
+  // Whether a transaction has a snapshot here.
+  bool keeps_moments() const { return replica_.keeps_moments(); }
   // See WriteScheduler::busy_until_us().
   std::optional<std::int64_t> busy_until_us() const;
 

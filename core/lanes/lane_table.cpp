@@ -303,9 +303,11 @@ void LaneTable::close_unused(std::int64_t now_us) {
       ask_to_close(slot, false);
       slot.used_us = now_us;
     }
-    // A repair that gets nowhere makes way for others. The write lock is not taken away.
-    const bool may_close =
-        lacking_.find(id) != nullptr ? lacking_.has_due(now_us) : !slot.lane->busy_until_us();
+    // A repair that gets nowhere makes way for others. Neither the write lock nor a snapshot is
+    // taken away.
+    const bool may_close = lacking_.find(id) != nullptr
+                               ? lacking_.has_due(now_us)
+                               : !slot.lane->busy_until_us() && !slot.lane->keeps_moments();
     if (may_close && now_us - slot.used_us > to_us(host_.node.timing().close_after))
       ask_to_close(slot, true);
   }

@@ -61,6 +61,11 @@ void KeptMoments::drop_idle(std::int64_t now_us) {
       kept_, [now_us](const auto& each) { return now_us - each.second.used_us > kIdleMomentUs; });
 }
 
+bool KeptMoments::is_empty() const {
+  const std::lock_guard lock(mutex_);
+  return kept_.empty();
+}
+
 void KeptMoments::drop_all() {
   const std::lock_guard lock(mutex_);
   kept_.clear();

@@ -28,6 +28,8 @@ class KeptMoments {
   // Frees the place of a moment, and returns its reader, or null.
   std::unique_ptr<Reader> end(std::uint64_t moment);
 
+  bool is_empty() const;
+
   // Drops those that their clients seem to have left.
   void drop_idle(std::int64_t now_us);
   void drop_all();
@@ -42,7 +44,7 @@ class KeptMoments {
     MemoryShare place;
   };
 
-  std::mutex mutex_;
+  mutable std::mutex mutex_;
   // Guarded by mutex_.
   std::unordered_map<std::uint64_t, Kept> kept_;
   bool is_closed_ = false;

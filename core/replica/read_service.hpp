@@ -73,6 +73,8 @@ class ReadService {
   }
   // [any]
   std::size_t streams() const { return streams_.count(); }
+  // [any]
+  bool keeps_moments() const { return !moments_.is_empty(); }
   // Fails all waiting reads.
   void fail_all();
 

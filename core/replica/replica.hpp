@@ -70,6 +70,8 @@ class Replica {
   ReadService& reads() { return reads_; }
   // [any]
   std::size_t streams() const { return reads_.streams(); }
+  // [any]
+  bool keeps_moments() const { return reads_.keeps_moments(); }
   // [any] See ReplicaVerifier::verify().
   void verify(std::int64_t deadline_us, ReplicaVerifier::Done done) {
     verifier_.verify(deadline_us, std::move(done));

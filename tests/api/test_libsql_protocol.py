@@ -1,11 +1,13 @@
 """Edge cases of libSQL's protocol over HTTP, as libSQL's server and Turso's PROTOCOL.md have them."""
 
 import json
+import time
 
 import pytest
 import requests
 from conftest import assert_problem
 from hrana import connect, execute, integer, stmt, values
+from test_databases import create
 
 CLOSE = {"type": "close"}
 
@@ -171,3 +173,19 @@ def test_an_embedded_replica_is_refused(server):
 def test_what_only_a_transaction_may_run_is_described(server, memo, sql):
     [described] = pipeline(server, {"type": "describe", "sql": sql})
     assert described["result"]["cols"] == []
+
+
+def test_an_idle_transaction_keeps_its_snapshot_in_a_further_database(make_server):
+    server = make_server()
+    create(server, "shop", "CREATE TABLE t (a)", "INSERT INTO t VALUES (1)")
+
+    def count(baton, *first):
+        body = {"baton": baton, "requests": [*first, execute("SELECT count(*) FROM t")]}
+        answer = server.post("/db/shop/v3/pipeline", body).json()
+        assert answer["results"][-1]["type"] == "ok", answer
+        return answer["baton"], values(answer["results"][-1]["response"]["result"]["rows"])
+    baton, before = count(None, execute("BEGIN TRANSACTION READONLY"))
+    assert server.post("/db/shop/v1/transactions", {"statements": [{"sql": "INSERT INTO t VALUES (2)"}]}).ok
+    # An unused database closes after 10 s.
+    time.sleep(14)
+    assert count(baton)[1] == before == [["1"]]
