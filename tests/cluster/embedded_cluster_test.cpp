@@ -284,6 +284,9 @@ TEST_CASE(
   const auto is_compacted = [](const NodeCounts& node) { return node.log_bytes < 60'000'000; };
   REQUIRE(eventually(
       [&] { return std::ranges::all_of(cluster->coordinator().counts().nodes, is_compacted); }));
+  // A log stores its new base with the next write.
+  REQUIRE(write(*cluster, {"CREATE TABLE later (a)"}));
+  wait_until_caught_up(*cluster);
   REQUIRE(cluster->stop());
   for (const NodeConfig& node : cluster->config().nodes) {
     auto log = FileLogStore::open(node.log);
