@@ -184,7 +184,8 @@ def test_a_node_that_may_be_behind_refuses_nobody_for_good(make_cluster):
     admin = create_admin(leader)
     late, other = cluster.others(leader)
     assert wait_until(lambda: count(late, admin, consistency="local") == 200, PATIENCE_S)
-    late.kill()
+    # After a kill, it might not know the first token either.
+    assert late.terminate() == 0
     new = {"Authorization": "Bearer " + leader.request("POST", "/v1/tokens", {"user": "ada"}).json()["token"]}
     leader.kill()
     other.kill()
