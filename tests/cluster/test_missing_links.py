@@ -19,7 +19,8 @@ def test_the_status_names_the_link_and_the_leader_is_not_safe_to_stop(tmp_path, 
         leader = cluster.start().wait_leader("n1")
 
         def links():
-            return {node["id"]: node["missing_links"] for node in cluster["n2"].status()["nodes"] if "missing_links" in node}
+            nodes = cluster["n2"].status()["nodes"]
+            return {node["id"]: node["missing_links"] for node in nodes if "missing_links" in node}
         cut(network, "n2", "n3")
         assert wait_until(lambda: links() == {"n2": ["n3"], "n3": ["n2"]}, PATIENCE_S, 0.2)
         verdicts = [node["safe_to_stop"].get("reason") for node in leader.status()["nodes"]]

@@ -48,7 +48,8 @@ def test_docker_compose(start, installed, tmp_path):
 
 
 def test_kubernetes(start, installed, tmp_path):
-    objects = {each["kind"]: each["spec"] for each in yaml.safe_load_all((ROOT / "deploy/kubernetes-volume.yaml").read_text())}
+    described = yaml.safe_load_all((ROOT / "deploy/kubernetes-volume.yaml").read_text())
+    objects = {each["kind"]: each["spec"] for each in described}
     service, hosts = objects["Service"], objects["Deployment"]
     pod = hosts["template"]["spec"]
     (copying,), (application,) = pod["initContainers"], pod["containers"]

@@ -61,7 +61,8 @@ class ServicePhase(VolumePhase):
             return (f'failures{{volume="{self.folder.name}"}} 0\n' in metrics and self.ask_status().code == 0
                     and any(map(Host.is_standby, self.hosts)))
         self.wait_progress()
-        assert self.supervise_until(lambda: is_healthy() or time.sleep(STATUS_PAUSE_S), RECOVERY_S), self.ask_status().text
+        has_recovered = self.supervise_until(lambda: is_healthy() or time.sleep(STATUS_PAUSE_S), RECOVERY_S)
+        assert has_recovered, self.ask_status().text
 
     def endure(self, fault):
         """Causes the fault in a healthy service, and mends it once clients have been served again for a while."""
@@ -128,7 +129,8 @@ def main():
         parser.error("network namespaces need root")
     folder = pathlib.Path(tempfile.mkdtemp(prefix="quorate-chaos-service-"))
     print(f"seed {options.seed}; the logs are in {folder}", flush=True)
-    faults = in_random_order([FAULTS[name] for name in options.faults], random.Random(options.seed), options.minutes * 60)
+    chosen = [FAULTS[name] for name in options.faults]
+    faults = in_random_order(chosen, random.Random(options.seed), options.minutes * 60)
     counts, violations = run(folder, faults, options.seed, options.sync)
     print_summary(counts, violations)
     return bool(violations)

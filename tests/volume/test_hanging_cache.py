@@ -64,7 +64,8 @@ def test_without_a_standby_the_lag_shows_it_and_the_same_process_continues(clust
     def lag_ms():
         return cluster.leader().request("GET", f"/db/{name}/v1/volume").json()["owner"]["lag_ms"]
     assert wait_until(lambda: lag_ms() > LONG_STALL_MS, PATIENCE_S, 0.5)
-    assert wait_until(lambda: f"{name} is down (owner_stalled)" in quorate(cluster, "volume", "list").stdout, PATIENCE_S, 0.5)
+    stalled = f"{name} is down (owner_stalled)"
+    assert wait_until(lambda: stalled in quorate(cluster, "volume", "list").stdout, PATIENCE_S, 0.5)
     heal()
     owner.wait_for(lambda: owner.log().count("committed") == 2 and lag_ms() == 0)
     assert is_alive(command) and "makes no progress" not in owner.log()

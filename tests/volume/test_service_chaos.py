@@ -29,7 +29,8 @@ def test_the_checker_notices_a_hung_application_that_nobody_watches(tmp_path):
 @pytest.mark.parametrize(("name", "seen", "violation"), [
     ("leader's disk hangs", Observation(15, [6, 15], []), None),
     ("leader's disk hangs", Observation(15, [6, 15], [], has_same_process=False), "without need"),
-    ("both caches hang", Observation(60, [], [StatusSample(20, 21, 0, ""), StatusSample(31, 32, 1, "is down (x)")]), None),
+    ("both caches hang", Observation(60, [], [StatusSample(20, 21, 0, ""), StatusSample(31, 32, 1, "is down (x)")]),
+     None),
     ("both caches hang", Observation(60, [], [StatusSample(31, 32, 1, "")]), "named no cause"),
     ("followers lose their link", Observation(15, [7], [StatusSample(9, 10, 0, "cannot reach")]), "has not said"),
 ])
