@@ -92,17 +92,20 @@ class HostProcess {
     return end;
   }
 
-  bool can_be_succeeded() const {
+  std::optional<bool> can_be_succeeded() const {
     return has_successor(cluster_, link_->address(), lease_.owner().mount);
   }
 
   // Otherwise, a single failure much later would get the longest pause.
   void forget_mended_failures() {
     constexpr std::chrono::seconds kMendedCheckPause{2};
-    if (options_.failures.count() == 0 || mount::Clock::now() < mended_check_due_) return;
+    if ((options_.failures.count() == 0 && options_.stuck_turns == 0) ||
+        mount::Clock::now() < mended_check_due_)
+      return;
     if (has_sound_application(cluster_, link_->address())) {
       spdlog::info("The command works on another host, so its failures here no longer count.");
       options_.failures = {};
+      options_.stuck_turns = 0;
     }
     mended_check_due_ = mount::Clock::now() + kMendedCheckPause;
   }
@@ -165,7 +168,7 @@ class HostProcess {
   ApiClient& server_;
   HostOptions options_;
   child::SignalRelay& signals_ = child::SignalRelay::of_process();
-  LocalApplication application_{options_, [this] { return can_be_succeeded(); }};
+  LocalApplication application_{options_, [this] { return can_be_succeeded().value_or(false); }};
   ClusterClient cluster_{*server_.nodes(), server_.options.authorization, signals_.is_cancelled()};
   mount::MountLease lease_{cluster_, options_.lease};
   VolumeCache cache_;
@@ -175,7 +178,9 @@ class HostProcess {
   std::optional<Ownership> ownership_;
   std::optional<OwnerWatch> watch_;
   std::optional<CacheSpace> space_;
-  SteadyTime mended_check_due_;
+  // An owner that is stuck too shows that only after a while.
+  SteadyTime mended_check_due_ =
+      mount::Clock::now() + std::chrono::seconds(options_.stuck_turns == 0 ? 0 : 30);
   std::atomic<bool> is_owner_ = false;
   std::atomic<bool> has_failed_ = false;
   // Other threads may use ownership_ from then on.

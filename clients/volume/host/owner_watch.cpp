@@ -25,7 +25,7 @@ constexpr mount::Millis kMaxReportGap{1'500};
 }  // namespace
 
 OwnerWatch::OwnerWatch(mount::MountLease& lease, StallWatch& rounds, Link link,
-                       std::function<bool()> has_successor)
+                       FindSuccessor has_successor)
     : lease_(lease),
       rounds_(rounds),
       link_(link),
@@ -49,7 +49,8 @@ mount::Millis OwnerWatch::stalled_for() const {
 
 bool OwnerWatch::is_link_stuck(SteadyTime now) {
   // The cluster may be away for all hosts.
-  if (!was_withheld_ && now > lease_.heard_at() + kMaxReportGap) link_.steps.excuse(now);
+  if (was_withheld_) withheld_at_ = now;
+  if (now > std::max(lease_.heard_at(), withheld_at_) + kMaxReportGap) link_.steps.excuse(now);
   return link_.steps.count() >= std::min(kMinStuckAttempts + link_.stuck_turns, kMaxStuckAttempts);
 }
 
@@ -63,7 +64,7 @@ SteadyTime OwnerWatch::check() {
   const bool is_stalled = is_stuck || stalled_for() >= kMaxOwnerStall;
   if (!is_stalled || now >= successor_check_due_) {
     successor_check_due_ = is_stalled ? now + kSuccessorCheckPause : SteadyTime();
-    const bool withholds = is_stalled && has_successor_();
+    const bool withholds = is_stalled && has_successor_().value_or(was_withheld_);
     // First, because the log may be on the same disk.
     lease_.set_withheld(withholds);
     if (withholds && is_stuck) has_left_stuck_ = true;

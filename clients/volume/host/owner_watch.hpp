@@ -7,6 +7,7 @@
 #pragma once
 
 #include <functional>
+#include <optional>
 #include <thread>
 
 #include "clients/fuse/mount_lease.hpp"
@@ -18,6 +19,9 @@ namespace quorate::volume {
 
 class OwnerWatch {
  public:
+  // Returns whether a standby could take over, or nullopt if it cannot tell.
+  using FindSuccessor = std::function<std::optional<bool>()>;
+
   struct Link {
     StuckSteps& steps;
     // How often in a row this host has left the volume for that reason. The others may fare no
@@ -26,8 +30,7 @@ class OwnerWatch {
   };
 
   // The references outlive it. The main thread beats `rounds` in each round of every wait.
-  OwnerWatch(mount::MountLease& lease, StallWatch& rounds, Link link,
-             std::function<bool()> has_successor);
+  OwnerWatch(mount::MountLease& lease, StallWatch& rounds, Link link, FindSuccessor has_successor);
 
   // The tree outlives it.
   void follow(VolumeTree& tree);
@@ -43,12 +46,13 @@ class OwnerWatch {
   mount::MountLease& lease_;
   StallWatch& rounds_;
   const Link link_;
-  const std::function<bool()> has_successor_;
+  const FindSuccessor has_successor_;
   StallWatch tree_watch_;
   std::atomic<bool> has_tree_ = false;
   std::atomic<bool> has_left_stuck_ = false;
   // Only the checking thread uses these.
   SteadyTime successor_check_due_;
+  SteadyTime withheld_at_;
   bool was_withheld_ = false;
   std::jthread checker_;
   std::jthread tree_visitor_;

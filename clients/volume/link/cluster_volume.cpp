@@ -97,9 +97,11 @@ Result<std::string> ClusterVolume::post(std::string_view route, std::string body
   const auto ended = std::chrono::steady_clock::now();
   if (stuck != nullptr) {
     // The kernel takes the first bytes at once, whatever becomes of them.
-    const bool is_stuck =
-        !response && ended >= began + time + kResponseTime / 2 && moved_at < began + time / 2;
-    stuck->note({.bytes = bytes, .began = began, .ended = ended, .is_stuck = is_stuck});
+    if (response || moved_at >= began + time / 2) {
+      stuck->note_progress(bytes);
+    } else if (ended >= began + time + kResponseTime / 2) {
+      stuck->note_stuck(bytes, began, ended);
+    }
   }
   if (response) {
     failures = 0;

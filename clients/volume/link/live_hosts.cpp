@@ -40,8 +40,11 @@ LiveHosts live_hosts_in(const JsonTree& volume) {
   return hosts;
 }
 
-bool has_successor(const ClusterClient& cluster, const VolumeAddress& volume, MountId mount) {
-  const LiveHosts hosts = live_hosts_in(try_to_describe(cluster, volume));
+std::optional<bool> has_successor(const ClusterClient& cluster, const VolumeAddress& volume,
+                                  MountId mount) {
+  const JsonTree described = try_to_describe(cluster, volume);
+  if (described.empty()) return std::nullopt;
+  const LiveHosts hosts = live_hosts_in(described);
   return hosts.owner_id == database_id_text(mount) &&
          std::ranges::any_of(hosts.standbys,
                              [](const LiveHost& host) { return host.lag_ms < kMaxSuccessorLagMs; });

@@ -26,9 +26,11 @@ struct LiveHosts {
 LiveHosts live_hosts_in(const JsonTree& volume);
 
 // Whether this mount owns the volume, and a standby with a current cache could take it over. Makes
-// one short attempt, and returns false if that fails.
-bool has_successor(const ClusterClient& cluster, const VolumeAddress& volume, MountId mount);
-// Whether its owner's command runs, and has not failed on any host for a minute. The same.
+// one short attempt, and returns nullopt if that fails.
+std::optional<bool> has_successor(const ClusterClient& cluster, const VolumeAddress& volume,
+                                  MountId mount);
+// Whether its owner's command runs, and has not failed on any host for a minute. Makes one such
+// attempt, and returns false if that fails.
 bool has_sound_application(const ClusterClient& cluster, const VolumeAddress& volume);
 
 }  // namespace quorate::volume

@@ -1,9 +1,10 @@
 // Counts the attempts in a row at which a step has not got through. A link may pass small requests
-// and lose large ones, so only a step that is at least as large ends the series.
+// and lose large ones, so only a step that is as large as the largest ends the series.
 //
 // Threads: any.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 
 #include "core/util/checked_mutex.hpp"
@@ -13,24 +14,20 @@ namespace quorate::volume {
 
 class StuckSteps {
  public:
-  struct Attempt {
-    std::size_t bytes = 0;
-    SteadyTime began;
-    SteadyTime ended;
-    // It has run out of time without a response, and its bytes had stopped moving.
-    bool is_stuck = false;
-  };
-
-  // Attempts that overlap count as one.
-  void note(const Attempt& attempt) EXCLUDES(mutex_) {
+  // An attempt has run out of time without a response, and its bytes had stopped moving. Attempts
+  // that overlap count as one.
+  void note_stuck(std::size_t bytes, SteadyTime began, SteadyTime ended) EXCLUDES(mutex_) {
     const MutexLock lock(mutex_);
-    if (!attempt.is_stuck) {
-      if (attempt.bytes >= bytes_) count_ = 0;
-    } else if (attempt.began >= counted_until_) {
-      ++count_;
-      bytes_ = attempt.bytes;
-      counted_until_ = attempt.ended;
-    }
+    bytes_ = count_ == 0 ? bytes : std::max(bytes_, bytes);
+    if (began < counted_until_) return;
+    ++count_;
+    counted_until_ = ended;
+  }
+
+  // An attempt has succeeded, or its bytes kept moving.
+  void note_progress(std::size_t bytes) EXCLUDES(mutex_) {
+    const MutexLock lock(mutex_);
+    if (bytes >= bytes_) count_ = 0;
   }
 
   // Takes back all attempts that have begun so far.
