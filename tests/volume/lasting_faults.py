@@ -40,6 +40,8 @@ class LastingFault:
     keeps_process: bool = False
     # What `quorate status` must say, even if clients are served.
     named: str = ""
+    # Hosts back off if it returns sooner after its end.
+    spacing_s: float = 0
 
 
 @contextlib.contextmanager
@@ -133,7 +135,8 @@ FAULTS = {fault.name: fault for fault in [
                  keeps_process=True, named="cannot reach"),
     LastingFault("owner cannot send to the leader", lambda s: dropping(s.network, [s.owner], [s.leader])),
     LastingFault("owner hears no node", lambda s: dropping(s.network, s.nodes, [s.owner])),
-    LastingFault("owner's large packets are lost", lambda s: dropping(s.network, [s.owner], s.nodes, *LARGE_PACKETS)),
+    LastingFault("owner's large packets are lost", lambda s: dropping(s.network, [s.owner], s.nodes, *LARGE_PACKETS),
+                 spacing_s=60),
     LastingFault("application hangs", hanging_application, back_within_s=60),
     LastingFault("disks of leader and owner stall", lambda s: stalling(s.leader, s.owner), keeps_process=True),
     LastingFault("owner's link is slow", slow_link, keeps_process=True),

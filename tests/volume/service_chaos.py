@@ -42,6 +42,7 @@ class ServicePhase(VolumePhase):
             asan = os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0"
             return {"has_health": has_health, "ASAN_OPTIONS": asan, **shims[name].environment()}
         super().__init__(cluster, folder, rng, sync, "--restart", options_of=options_of)
+        self.allowed_at = {}
         for host in self.hosts:
             host.shim = shims[host.name]
             host.start_clients(rng, RATE)
@@ -66,6 +67,7 @@ class ServicePhase(VolumePhase):
 
     def endure(self, fault):
         """Causes the fault in a healthy service, and mends it once clients have been served again for a while."""
+        self.supervise_until(lambda: time.monotonic() > self.allowed_at.get(fault.name, 0), fault.spacing_s)
         self.wait_healthy()
         leader, samples = self.cluster.leader(), []
         owner, standby = sorted(self.hosts, key=Host.is_standby)
@@ -88,6 +90,7 @@ class ServicePhase(VolumePhase):
             lasted_s = time.monotonic() - began
             responses_s = [each.answered_ns / 1e9 - began for each in self.responses_since(began)]
         self.wait_progress()
+        self.allowed_at[fault.name] = time.monotonic() + fault.spacing_s
         for each in samples:
             each.began_s, each.ended_s = each.began_s - began, each.ended_s - began
         return Observation(lasted_s, responses_s, samples, self.count_writers() == lives)

@@ -28,7 +28,7 @@ struct HostOptions {
   bool yields = false;
   FailureStreak failures = {};
   // See OwnerWatch::Link.
-  unsigned stuck_turns = 0;
+  mount::Millis stays_stuck_until{0};
 };
 
 }  // namespace quorate::volume

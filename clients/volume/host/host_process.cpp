@@ -57,7 +57,7 @@ class HostProcess {
     application_.deliver_responses();
     if (end && end->kind != OwnershipEnd::Kind::exited) {
       options_.yields = end->kind == OwnershipEnd::Kind::moved;
-      options_.stuck_turns = watch_->has_left_stuck() ? options_.stuck_turns + 1 : 0;
+      options_.stays_stuck_until = watch_->stays_stuck_until();
       application_.prepare_restart();
       if (auto stopped = restart_host(options_, server_.options); !stopped) end = fail(stopped);
     }
@@ -99,13 +99,10 @@ class HostProcess {
   // Otherwise, a single failure much later would get the longest pause.
   void forget_mended_failures() {
     constexpr std::chrono::seconds kMendedCheckPause{2};
-    if ((options_.failures.count() == 0 && options_.stuck_turns == 0) ||
-        mount::Clock::now() < mended_check_due_)
-      return;
+    if (options_.failures.count() == 0 || mount::Clock::now() < mended_check_due_) return;
     if (has_sound_application(cluster_, link_->address())) {
       spdlog::info("The command works on another host, so its failures here no longer count.");
       options_.failures = {};
-      options_.stuck_turns = 0;
     }
     mended_check_due_ = mount::Clock::now() + kMendedCheckPause;
   }
@@ -138,7 +135,7 @@ class HostProcess {
     space_.emplace(cache_.path);
     watch_.emplace(
         lease_, application_.rounds(),
-        OwnerWatch::Link{.steps = link_->stuck_steps(), .stuck_turns = options_.stuck_turns},
+        OwnerWatch::Link{.steps = link_->stuck_steps(), .stays_until = options_.stays_stuck_until},
         [this] { return can_be_succeeded(); });
     return opening.persist([this] { return lease_.start([this] { return describe(); }); });
   }
@@ -178,9 +175,7 @@ class HostProcess {
   std::optional<Ownership> ownership_;
   std::optional<OwnerWatch> watch_;
   std::optional<CacheSpace> space_;
-  // An owner that is stuck too shows that only after a while.
-  SteadyTime mended_check_due_ =
-      mount::Clock::now() + std::chrono::seconds(options_.stuck_turns == 0 ? 0 : 30);
+  SteadyTime mended_check_due_;
   std::atomic<bool> is_owner_ = false;
   std::atomic<bool> has_failed_ = false;
   // Other threads may use ownership_ from then on.

@@ -20,7 +20,7 @@ struct RestartHead {
   std::array<char, 16> process_name = {};
   bool yields = false;
   FailureStreak failures = {};
-  unsigned stuck_turns = 0;
+  mount::Millis stays_stuck_until{0};
 };
 
 }  // namespace
@@ -30,7 +30,7 @@ Result<void> restart_host(const HostOptions& options, const ClientOptions& clien
   RestartHead head{.first_blocked = signals.hold_for_exec(),
                    .yields = options.yields,
                    .failures = options.failures,
-                   .stuck_turns = options.stuck_turns};
+                   .stays_stuck_until = options.stays_stuck_until};
   if (signals.is_stop_requested() || signals.has_relayed_stop()) return {};
   ::prctl(PR_GET_NAME, head.process_name.data());
   std::string bytes(reinterpret_cast<const char*>(&head), sizeof(head));
@@ -68,7 +68,7 @@ Result<void> resume_host(HostOptions& options, ClientOptions& client) {
   if (!file) return fail(ErrorCode::io_error, "Cannot read the state for standing by again.");
   options.yields = head.yields;
   options.failures = head.failures;
-  options.stuck_turns = head.stuck_turns;
+  options.stays_stuck_until = head.stays_stuck_until;
   ::prctl(PR_SET_NAME, head.process_name.data());
   child::SignalRelay::of_process().set_first_blocked(head.first_blocked);
   return {};

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "clients/fuse/lease_clock.hpp"
 #include "clients/volume/tree/change_outbox.hpp"
 
 namespace quorate::volume {
@@ -16,9 +17,9 @@ constexpr mount::Millis kSuccessorCheckPause{1'000};
 constexpr mount::Millis kMinReportedStall{1'000};
 // A busy disk can take seconds for one call. The default lease adds 4 s.
 constexpr mount::Millis kMaxOwnerStall{8'000};
-// The first two take 7 s for a small commit, and 15 s for the largest. Later ones take 8 to 20 s.
-constexpr unsigned kMinStuckAttempts = 2;
-constexpr unsigned kMaxStuckAttempts = 8;
+// They take 7 s for a small commit, and 15 s for the largest.
+constexpr unsigned kMaxStuckAttempts = 2;
+constexpr mount::Millis kStuckStayTime{60'000};
 // A report is due every 400 ms.
 constexpr mount::Millis kMaxReportGap{1'500};
 
@@ -51,7 +52,7 @@ bool OwnerWatch::is_link_stuck(SteadyTime now) {
   // The cluster may be away for all hosts.
   if (was_withheld_) withheld_at_ = now;
   if (now > std::max(lease_.heard_at(), withheld_at_) + kMaxReportGap) link_.steps.excuse(now);
-  return link_.steps.count() >= std::min(kMinStuckAttempts + link_.stuck_turns, kMaxStuckAttempts);
+  return link_.steps.count() >= kMaxStuckAttempts && child::since_boot() >= link_.stays_until;
 }
 
 SteadyTime OwnerWatch::check() {
@@ -67,7 +68,7 @@ SteadyTime OwnerWatch::check() {
     const bool withholds = is_stalled && has_successor_().value_or(was_withheld_);
     // First, because the log may be on the same disk.
     lease_.set_withheld(withholds);
-    if (withholds && is_stuck) has_left_stuck_ = true;
+    if (withholds && is_stuck) stays_stuck_until_ = child::since_boot() + kStuckStayTime;
     if (!std::exchange(was_withheld_, withholds) && withholds) {
       spdlog::warn("This host makes no progress, so it leaves the volume to a standby. {}",
                    is_stuck ? "Its reports reach the cluster, but its commits do not."

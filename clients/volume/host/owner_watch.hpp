@@ -24,9 +24,9 @@ class OwnerWatch {
 
   struct Link {
     StuckSteps& steps;
-    // How often in a row this host has left the volume for that reason. The others may fare no
-    // better, so each time makes it wait for one more attempt.
-    unsigned stuck_turns = 0;
+    // By since_boot(). A host that has just left the volume for this reason keeps it until then,
+    // since the others seem to fare no better.
+    mount::Millis stays_until{0};
   };
 
   // The references outlive it. The main thread beats `rounds` in each round of every wait.
@@ -36,8 +36,8 @@ class OwnerWatch {
   void follow(VolumeTree& tree);
   // 0 unless it is a second or more.
   mount::Millis stalled_for() const;
-  // Whether it has ever held back the lease because commits did not get through.
-  bool has_left_stuck() const { return has_left_stuck_; }
+  // For the Link of this host's next ownership.
+  mount::Millis stays_stuck_until() const { return stays_stuck_until_; }
 
  private:
   SteadyTime check();
@@ -49,7 +49,7 @@ class OwnerWatch {
   const FindSuccessor has_successor_;
   StallWatch tree_watch_;
   std::atomic<bool> has_tree_ = false;
-  std::atomic<bool> has_left_stuck_ = false;
+  std::atomic<mount::Millis> stays_stuck_until_ = link_.stays_until;
   // Only the checking thread uses these.
   SteadyTime successor_check_due_;
   SteadyTime withheld_at_;
