@@ -23,6 +23,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/uio.h>
 #include <time.h>
@@ -131,10 +132,15 @@ ssize_t pwritev(int file, const struct iovec* parts, int count, off_t at) {
 
 // --- The wall clock ---
 
+// A sanitizer's allocator reads the clock, and dlsym() allocates.
+static int (*real_clock)(clockid_t, struct timespec*);
+
+__attribute__((constructor)) static void find_real_clock(void) {
+  real_clock = (int (*)(clockid_t, struct timespec*))dlsym(RTLD_NEXT, "clock_gettime");
+}
+
 int clock_gettime(clockid_t clock, struct timespec* now) {
-  static int (*real)(clockid_t, struct timespec*);
-  if (real == NULL) real = (int (*)(clockid_t, struct timespec*))dlsym(RTLD_NEXT, "clock_gettime");
-  int result = real(clock, now);
+  int result = real_clock != NULL ? real_clock(clock, now) : (int)syscall(SYS_clock_gettime, clock, now);
   if (result != 0 || clock_offset_ns == NULL) return result;
   if (clock != CLOCK_REALTIME && clock != CLOCK_REALTIME_COARSE) return result;
   int64_t total = (int64_t)now->tv_sec * kNanosecondsPerSecond + now->tv_nsec + *clock_offset_ns;

@@ -25,7 +25,8 @@ SYMBOLIZER_TIME_S = 120
 # the product cannot replace the handler that reports a crash.
 COMMON_OPTIONS = "symbolize=0:stack_trace_format='    #%n {%m %o}':handle_abort=2:handle_segv=2"
 OPTIONS = {
-    "ASAN_OPTIONS": "",
+    # Some tests preload a library.
+    "ASAN_OPTIONS": "verify_asan_link_order=0",
     "UBSAN_OPTIONS": "print_stacktrace=1",
     "TSAN_OPTIONS": "halt_on_error=0:second_deadlock_stack=1:atexit_sleep_ms=0",
 }

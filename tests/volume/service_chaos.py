@@ -38,9 +38,7 @@ class ServicePhase(VolumePhase):
 
         def options_of(name):
             shims[name] = ShimControl(compile_shim(), folder, name, folder)
-            # A sanitizer's library wants to be loaded first.
-            asan = os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0"
-            return {"has_health": has_health, "ASAN_OPTIONS": asan, **shims[name].environment()}
+            return {"has_health": has_health, **shims[name].environment()}
         super().__init__(cluster, folder, rng, sync, "--restart", options_of=options_of)
         self.allowed_at = {}
         for host in self.hosts:

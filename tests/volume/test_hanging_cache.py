@@ -29,9 +29,7 @@ LONG_STALL_MS = 11_000
 def hanging(host, tmp_path):
     """An owner that has committed a line and whose cache hangs from now on, its command, and what heals the cache."""
     shim = ShimControl(compile_shim(), tmp_path, "owner", tmp_path)
-    # A sanitizer's library wants to be loaded first.
-    options = os.environ.get("ASAN_OPTIONS", "") + ":verify_asan_link_order=0"
-    owner = host(command=APPENDER, lease_ms=SHORT_LEASE_MS, ASAN_OPTIONS=options, **shim.environment())
+    owner = host(command=APPENDER, lease_ms=SHORT_LEASE_MS, **shim.environment())
     command = wait_command(owner)
     os.kill(command, signal.SIGUSR1)
     owner.wait_log("committed")
