@@ -21,6 +21,8 @@ HERE = Path(__file__).resolve().parent
 UNSUITABLE = tomllib.loads((HERE / "unsuitable.toml").read_text())
 FRAME = re.compile(r"^( +#\d+ )\{(.*) (0x[0-9a-f]+)\}$", re.MULTILINE)
 SYMBOLIZER_TIME_S = 120
+WITH_FOREIGN_PROC = ("test_a_writer_beside_a_checkpoint_is_no_checkpoint",
+                     "test_such_a_writer_in_another_container_is_held")
 # Looking up symbols takes seconds, and a process that is killed meanwhile would lose its report. With the value 2,
 # the product cannot replace the handler that reports a crash.
 COMMON_OPTIONS = "symbolize=0:stack_trace_format='    #%n {%m %o}':handle_abort=2:handle_segv=2"
@@ -84,6 +86,13 @@ def relayed_faults(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPat
     if request.node.name == "test_every_signal_arrives_once":
         for name in OPTIONS:
             monkeypatch.setenv(name, os.environ[name] + ":handle_abort=1:handle_segv=1")
+
+
+@pytest.fixture(autouse=True)
+def foreign_proc(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> None:
+    """In these, /proc is that of another PID namespace, so the check for leaks cannot find its threads."""
+    if request.node.name in WITH_FOREIGN_PROC:
+        monkeypatch.setenv("ASAN_OPTIONS", os.environ["ASAN_OPTIONS"] + ":detect_leaks=0")
 
 
 def is_unsuitable(item: pytest.Item) -> bool:
