@@ -59,7 +59,9 @@ void SignalRelay::catch_signal(int number) {
   ::sigfillset(&action.sa_mask);
   action.sa_sigaction = [](int, siginfo_t* signal, void*) {
     const int error = errno;
+    ++instance.running_handlers_;
     instance.handle(*signal);
+    --instance.running_handlers_;
     errno = error;
   };
   ::sigaction(number, &action, nullptr);
@@ -101,6 +103,12 @@ void SignalRelay::start_relaying(pid_t keeper, int socket) {
   if (is_stop_requested()) has_relayed_stop_ = true;
   if (const int number = stop_signal_.exchange(0); number != 0)
     send_message(socket, KeeperOrder{.kind = KeeperOrder::Kind::signal_command, .signal = number});
+}
+
+void SignalRelay::stop_relaying() {
+  socket_ = -1;
+  const auto deadline = std::chrono::steady_clock::now() + kMaxHandlerDelay;
+  poll_until(deadline, std::chrono::milliseconds(1), [this] { return running_handlers_ == 0; });
 }
 
 bool SignalRelay::suspend(int signal, bool with_group) {

@@ -27,7 +27,8 @@ class SignalRelay {
 
   // Sends signals to this keeper from now on, beginning with a pending request to stop.
   void start_relaying(pid_t keeper, int socket);
-  void stop_relaying() { socket_ = -1; }
+  // Afterwards, no handler uses the socket any more.
+  void stop_relaying();
   // Stops this process, or its whole group, with a signal of job control. Returns true when it
   // is continued, or false at once if there is no shell that could continue it.
   bool suspend(int signal, bool with_group);
@@ -50,6 +51,7 @@ class SignalRelay {
   bool is_installed_ = false;
   std::atomic<pid_t> keeper_ = -1;
   std::atomic<int> socket_ = -1;
+  std::atomic<int> running_handlers_ = 0;
   std::atomic<int> stop_signal_ = 0;
   std::atomic<bool> has_relayed_stop_ = false;
   std::atomic<bool> was_continued_ = false;
