@@ -55,20 +55,29 @@ Result<Identity> identity_in(const Accounts& accounts, Login login, SharedValue<
                   .jwt = std::move(jwt)};
 }
 
+namespace {
+
+// Returns the client's identity in that database, or nullopt if they have no role there.
+std::optional<Identity> identity_with_role_in(const Accounts& accounts, const Identity& identity,
+                                              DatabaseId id, std::string_view name) {
+  if (!identity.login) return std::nullopt;
+  Result<Identity> there = identity_in(accounts, *identity.login, identity.jwt, id, name);
+  if (!there || !there->has_role) return std::nullopt;
+  return std::move(*there);
+}
+
+}  // namespace
+
 bool has_role_in(const Accounts& accounts, const Identity& identity, DatabaseId id,
                  std::string_view name) {
-  if (identity.is_cluster_admin()) return true;
-  if (!identity.login) return false;
-  const Result<Identity> there = identity_in(accounts, *identity.login, identity.jwt, id, name);
-  return there && there->has_role;
+  return identity.is_cluster_admin() || identity_with_role_in(accounts, identity, id, name);
 }
 
 bool is_admin_of(const Accounts& accounts, const Identity& identity, DatabaseId id,
                  std::string_view name) {
   if (identity.is_cluster_admin()) return true;
-  if (!identity.login) return false;
-  const Result<Identity> there = identity_in(accounts, *identity.login, identity.jwt, id, name);
-  return there && there->has_role && check_permission(*there, Permission::database_admin);
+  const std::optional<Identity> there = identity_with_role_in(accounts, identity, id, name);
+  return there && check_permission(*there, Permission::database_admin);
 }
 
 OwnDatabases own_databases(const Accounts& accounts, const Identity& identity) {
