@@ -12,8 +12,7 @@ std::string find_directory_id(const std::filesystem::path& directory) {
   const std::filesystem::path path = directory / ".quorate-id";
   std::string id = database_id_text(random_number());
   if (const File created(path, O_WRONLY | O_CREAT | O_EXCL); created.is_open()) {
-    if (::write(created.descriptor(), id.data(), id.size()) == std::ssize(id) &&
-        ::fsync(created.descriptor()) == 0)
+    if (::write(created.descriptor(), id.data(), id.size()) == std::ssize(id) && created.sync())
       return id;
     std::ignore = ::unlink(path.c_str());
     return {};
