@@ -25,7 +25,7 @@ class ComparisonWalk {
     if (!after_) return schedule_.note_comparison();
     const std::int64_t deadline_us = now_us + kPatienceUs;
     auto compare = [deadline_us, comparing = comparing_.add()](Result<Lane*> lane) mutable {
-      if (lane) (*lane)->verify(deadline_us, [kept = std::move(comparing)](const auto&) {});
+      if (lane) (*lane)->verify(deadline_us, [kept = std::move(comparing)](const auto&) {}, true);
     };
     table_.visit(*after_,
                  {.deadline_us = deadline_us, .is_client = true, .visit = std::move(compare)});

@@ -177,8 +177,8 @@ void Lane::find_key(std::string key, std::move_only_function<void(Result<CallRes
   });
 }
 
-void Lane::verify(std::int64_t deadline_us, ReplicaVerifier::Done done) {
-  replica_.verify(deadline_us, std::move(done));
+void Lane::verify(std::int64_t deadline_us, ReplicaVerifier::Done done, bool can_wait) {
+  replica_.verify(deadline_us, std::move(done), can_wait);
 }
 
 std::optional<std::int64_t> Lane::busy_until_us() const {

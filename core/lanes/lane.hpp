@@ -76,7 +76,7 @@ class Lane final : private HealthListener,
   // 0.
   void submit_forwarded(Submission submission, Term term);
   void find_key(std::string key, std::move_only_function<void(Result<CallResponse>)> done);
-  void verify(std::int64_t deadline_us, ReplicaVerifier::Done done);
+  void verify(std::int64_t deadline_us, ReplicaVerifier::Done done, bool can_wait = false);
   ReadService& reads() { return replica_.reads(); }
   // A read waits at least for this index, so that none sees less than before the lane was opened.
   Index readable_from() const { return record_.last.index; }

@@ -73,8 +73,8 @@ class Replica {
   // [any]
   bool keeps_moments() const { return reads_.keeps_moments(); }
   // [any] See ReplicaVerifier::verify().
-  void verify(std::int64_t deadline_us, ReplicaVerifier::Done done) {
-    verifier_.verify(deadline_us, std::move(done));
+  void verify(std::int64_t deadline_us, ReplicaVerifier::Done done, bool can_wait = false) {
+    verifier_.verify(deadline_us, std::move(done), can_wait);
   }
   Result<CallResponse> state_of_key(const std::string& key) const {
     return writes_.state_of_key(key);

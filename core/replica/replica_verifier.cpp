@@ -45,15 +45,15 @@ std::string disagreement_in(const VerifyReport& report) {
 
 }  // namespace
 
-void ReplicaVerifier::verify(std::int64_t deadline_us,
-                             std::move_only_function<void(Result<VerifyReport>)> done) {
-  node_.writer().post([this, deadline_us, done = std::move(done)]() mutable {
+void ReplicaVerifier::verify(std::int64_t deadline_us, Done done, bool can_wait) {
+  node_.writer().post([this, deadline_us, can_wait, done = std::move(done)]() mutable {
     const std::uint64_t token = node_.writer().random();
     verifications_[token] = {.deadline_us = deadline_us, .done = std::move(done)};
     const BarrierRecord barrier{.token = token, .requester = node_.id()};
     router_.submit({.kind = EntryKind::barrier,
                     .payload = std::make_shared<const std::string>(encode(barrier)),
                     .deadline_us = deadline_us,
+                    .can_wait = can_wait,
                     .done = [this, token](Result<WriteReceipt> receipt) {
                       const auto found = verifications_.find(token);
                       if (found == verifications_.end()) return;
@@ -236,20 +236,19 @@ void ReplicaVerifier::maintain(std::int64_t now_us) {
   if (!is_due && (is_settled || !may_help)) return;
   is_comparing_ = true;
   compared_us_ = now_us;
-  verify(now_us + kComparisonUs,
-         [this, doubts = std::move(doubts)](const Result<VerifyReport>& report) {
-           is_comparing_ = false;
-           // Without every copy there may be no majority, or the missing one may be the one that
-           // differs.
-           lacked_copies_ = !report || std::ranges::any_of(report->nodes, [](const auto& node) {
-             return !!node.error;
-           });
-           if (!lacked_copies_) settled_ = doubts;
-           if (!report) return;
-           for (const VerifyReport::Node& node : report->nodes) {
-             if (!node.error && doubts.contains(node.id)) checked_[node.id] = doubts.at(node.id);
-           }
-         });
+  auto note = [this, doubts = std::move(doubts)](const Result<VerifyReport>& report) {
+    is_comparing_ = false;
+    // Without every copy there may be no majority, or the missing one may be the one that
+    // differs.
+    lacked_copies_ = !report || std::ranges::any_of(report->nodes,
+                                                    [](const auto& node) { return !!node.error; });
+    if (!lacked_copies_) settled_ = doubts;
+    if (!report) return;
+    for (const VerifyReport::Node& node : report->nodes) {
+      if (!node.error && doubts.contains(node.id)) checked_[node.id] = doubts.at(node.id);
+    }
+  };
+  verify(now_us + kComparisonUs, std::move(note), true);
 }
 
 std::map<NodeId, std::uint64_t> ReplicaVerifier::doubts() const {

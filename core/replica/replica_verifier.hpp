@@ -46,8 +46,8 @@ class ReplicaVerifier {
         must_trust_(must_trust),
         indexes_(node, health, router, progress, [this] { doubt_copies(); }) {}
 
-  // [any] Compares all copies at one index, and has wrong ones replaced.
-  void verify(std::int64_t deadline_us, Done done);
+  // [any] Compares all copies at one index, and has wrong ones replaced. See Submission::can_wait.
+  void verify(std::int64_t deadline_us, Done done, bool can_wait);
 
   // Digests the database at a barrier that has just been applied, and sends the result to the
   // requester.

@@ -37,6 +37,26 @@ TEST_CASE("a transaction may take long for its changes while nobody waits") {
   CHECK(*large);
 }
 
+TEST_CASE("the periodic comparison waits for a transaction whose changes take long") {
+  LoneNode surroundings;
+  auto options = surroundings.options("a", std::move(surroundings.log),
+                                      std::make_unique<MemoryEngine>(surroundings.content));
+  options.timing.compare_every = std::chrono::seconds(2);
+  const auto node = DbNode::open(std::move(options)).value();
+  node->start();
+  surroundings.executor.run();
+  REQUIRE(surroundings.write(*node, kTable));
+  const Index before = node->applied_index();
+  std::optional<Result<WriteReceipt>> large;
+  surroundings.submit(*node, large_insert(), large);
+  while (node->applied_index() == before) REQUIRE(surroundings.executor.run_one());
+  surroundings.executor.time_us += 2'000'000;
+  surroundings.executor.run_later();
+  REQUIRE(large);
+  REQUIRE(*large);
+  CHECK(node->applied_index() > (*large)->index);
+}
+
 TEST_CASE("a transaction whose changes take too long is given up once others wait") {
   LoneNode surroundings;
   const auto node = surroundings.start();
