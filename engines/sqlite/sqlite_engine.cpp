@@ -125,9 +125,11 @@ Result<void> SqliteEngine::trust_content() {
     Connection reading(file_->path, Connection::Access::read);
     if (auto sound = check_for_damage(reading.database()); !sound) return sound;
     // Another program may have changed anything, also while the database was open.
-    close();
-    StateDatabase::mend(state_file_of(file_->path));
-    open();
+    if (!copy_->lacks_stamp()) {
+      close();
+      StateDatabase::mend(state_file_of(file_->path));
+      open();
+    }
     if (copy_ == nullptr) return fail(ErrorCode::corrupt, "The database has lost _cluster_meta.");
     Result<void> trusted = change_copy([this] { return copy_->trust_content(); });
     close();

@@ -53,6 +53,12 @@ def edit(file: Path) -> None:
         database.execute("UPDATE item SET filling = randomblob(10)")
 
 
+def vacuum(file: Path) -> None:
+    edit(file)
+    with contextlib.closing(sqlite3.connect(file, timeout=PATIENCE_S)) as database:
+        database.execute("VACUUM")
+
+
 def with_cut_log(cluster: Cluster) -> Tenants:
     """The log alone can rebuild neither database."""
     tenants = Tenants(cluster, "shop")
@@ -67,7 +73,7 @@ def with_cut_log(cluster: Cluster) -> Tenants:
 def test_bad_files_are_replaced(make_cluster: MakeCluster, name: str, victim: str, stop: str) -> None:
     cluster = make_cluster(flags=FORGETFUL)
     tenants, node = with_cut_log(cluster), cluster[victim]
-    for fault in (lose_state, spoil, edit, *((remove, spoil_state) if IS_THOROUGH else ())):
+    for fault in (lose_state, spoil, edit, vacuum, *((remove, spoil_state) if IS_THOROUGH else ())):
         getattr(node, stop)()
         fault(file_of(tenants, node, name))
         node.start()
@@ -80,7 +86,8 @@ def test_bad_files_are_replaced(make_cluster: MakeCluster, name: str, victim: st
 def test_the_only_copy_continues(make_cluster: MakeCluster, name: str) -> None:
     cluster = make_cluster(1, FORGETFUL)
     tenants, [node] = with_cut_log(cluster), cluster
-    for stop, fault in (("terminate", lose_state), ("kill", lose_state), ("kill", spoil_state), ("terminate", edit)):
+    for stop, fault in (("terminate", lose_state), ("kill", lose_state), ("kill", spoil_state), ("terminate", edit),
+                        ("terminate", vacuum)):
         getattr(node, stop)()
         fault(file_of(tenants, node, name))
         node.start()
@@ -88,6 +95,19 @@ def test_the_only_copy_continues(make_cluster: MakeCluster, name: str) -> None:
         tenants.check()
     assert wait_until(lambda: tenants.compare_copies(name)["equal"], PATIENCE_S)
     assert not list(node.volume.path.rglob("*.damaged*"))
+
+
+def test_the_only_copy_is_rebuilt_if_it_was_vacuumed_after_a_kill(make_cluster: MakeCluster) -> None:
+    cluster = make_cluster(1, QUICK_STOP)
+    tenants, [node] = Tenants(cluster, "shop"), cluster
+    node.terminate()
+    node.start()
+    tenants.add()
+    node.kill()
+    vacuum(tenants.file(node, "shop"))
+    node.start()
+    tenants.add()
+    tenants.check()
 
 
 @both

@@ -8,6 +8,7 @@
 #include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/pages/header_stamp.hpp"
 #include "engines/sqlite/pages/page_copy.hpp"
+#include "engines/sqlite/schema/schema.hpp"
 
 namespace quorate {
 namespace {
@@ -43,6 +44,25 @@ std::optional<SQLite::Database> index_in_memory_if_full(const fs::path& file) {
   return database;
 }
 
+// VACUUM erases the stamp. The state's checkpoint tells what it was, if the files were closed in
+// order. Only then has SQLite removed the state's write-ahead log.
+std::unique_ptr<SqliteCopy> open_rewritten(const fs::path& file) {
+  if (!fs::exists(state_file_of(file)) ||
+      fs::exists(with_suffix(link_target(state_file_of(file)), "-wal")))
+    throw_missing_stamp();
+  OwnRow stamp{.format = kDatabasesFormat};
+  {
+    StateDatabase state(state_file_of(file), StateDatabase::Access::read);
+    const Checkpoint checkpoint = state.checkpoint();
+    stamp.progress.applied.index = checkpoint.progress.applied.index;
+    stamp.pages_digest = checkpoint.pages_digest;
+    stamp.state_id = state.id();
+  }
+  if (Connection reading(file, Connection::Access::read); !check_for_damage(reading.database()))
+    throw_missing_stamp();
+  return PageCopy::open_unstamped(file, std::move(stamp));
+}
+
 }  // namespace
 
 std::unique_ptr<SqliteCopy> open_plain_database(const fs::path& file) {
@@ -55,7 +75,7 @@ std::unique_ptr<SqliteCopy> open_plain_database(const fs::path& file) {
     return std::make_unique<PageCopy>(file, std::move(*stamp), 0);
   // A power failure may keep the size of the first page without its content.
   if (size > empty_first_page().size() || header.find_first_not_of('\0') != std::string::npos)
-    throw_damage("its header has no stamp, so another program has written it");
+    return open_rewritten(file);
   throw_if_failed(system_disk().open(file, Disk::Access::start_over));
   return nullptr;
 }

@@ -11,8 +11,9 @@
 
 namespace quorate {
 
-// Returns null if the database has not been created yet. Fails with SQLITE_CORRUPT if the file has
-// content but no stamp.
+// Returns null if the database has not been created yet. If the file has content but no stamp, see
+// PageCopy::open_unstamped(). It then fails with SQLITE_CORRUPT unless the file is sound and was
+// closed in order.
 std::unique_ptr<SqliteCopy> open_plain_database(const std::filesystem::path& file);
 
 // Replaces the files with an empty database that has this meta, durably, with three fsyncs. If it

@@ -1,6 +1,7 @@
 #include "engines/sqlite/pages/header_stamp.hpp"
 
 #include "core/util/random_number.hpp"
+#include "engines/sqlite/base/sqlite_error.hpp"
 
 namespace quorate {
 namespace {
@@ -41,6 +42,10 @@ std::optional<OwnRow> load_header_stamp(std::string_view first_page) {
   row.state_id = field_at(first_page, kStampedIdField) ^ checksum_of_header_stamp(first_page);
   row.format = kDatabasesFormat;
   return row;
+}
+
+void throw_missing_stamp() {
+  throw_damage("its header has no stamp, so another program has written it");
 }
 
 std::uint64_t index_in_header(std::string_view first_page) {

@@ -22,6 +22,7 @@ void put_header_stamp(std::string& first_page, const OwnRow& row);
 // Returns a row with only the stamp's three fields, or nullopt if there is no stamp. A damaged
 // stamp has another state's id.
 std::optional<OwnRow> load_header_stamp(std::string_view first_page);
+[[noreturn]] void throw_missing_stamp();
 std::uint64_t index_in_header(std::string_view first_page);
 
 // Returns the row of a checkpoint with the three fields of a stamp. If the stamp is of a later

@@ -63,6 +63,16 @@ PageCopy::PageCopy(const std::filesystem::path& file, OwnRow row, PageNumber own
   if (distrust_.empty() && has_checksums_of_file()) pages_.fill_ledger();
 }
 
+std::unique_ptr<PageCopy> PageCopy::open_unstamped(const std::filesystem::path& file,
+                                                   OwnRow stamp) {
+  auto copy = std::make_unique<PageCopy>(file, std::move(stamp), 0);
+  if (!copy->distrust_.empty()) throw_missing_stamp();
+  copy->lacks_stamp_ = true;
+  copy->distrust_ = "does not fit the database";
+  copy->committed_->is_level = false;
+  return copy;
+}
+
 void PageCopy::open_state() {
   const std::filesystem::path file = state_file_of(committed_->file);
   if (std::filesystem::exists(file)) state_.emplace(file, footprint());
@@ -113,6 +123,7 @@ Result<void> PageCopy::check_row_is_known() {
 }
 
 ClusterMeta PageCopy::read_meta() {
+  if (lacks_stamp_) throw_missing_stamp();
   throw_if_failed(check_row_is_known());
   ClusterMeta meta = meta_of(row());
   if (state_) state_->database().load(meta);
@@ -120,6 +131,7 @@ ClusterMeta PageCopy::read_meta() {
 }
 
 Result<void> PageCopy::write_meta(const ClusterMeta& meta) {
+  if (lacks_stamp_) throw_missing_stamp();
   OwnRow next = row();
   next.cluster_id = meta.cluster_id;
   next.node_id = meta.node_id;
@@ -207,6 +219,7 @@ Result<void> PageCopy::level(OwnRow row, const MetaChange& change, bool is_repai
   progress_ = this->row().progress;
   checkpoint_index_ = progress_.applied.index;
   distrust_ = has_checksums_of_file() ? "" : "does not fit the database";
+  lacks_stamp_ = false;
   committed_->is_level = distrust_.empty();
   pages_.fill_ledger();
   return log_.sync();

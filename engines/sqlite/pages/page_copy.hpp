@@ -33,6 +33,9 @@ class PageCopy final : public SqliteCopy {
  public:
   // Opens a file that has this row in this page. For a plain database, they are its stamp and 0.
   PageCopy(const std::filesystem::path& file, OwnRow row, PageNumber own_page);
+  // Opens a plain database whose stamp another program has erased. read_meta() fails with
+  // SQLITE_CORRUPT until its content is trusted. It then continues from `stamp`.
+  static std::unique_ptr<PageCopy> open_unstamped(const std::filesystem::path& file, OwnRow stamp);
   // Gives a file with an empty _cluster_meta in this page its row and a new state, durably.
   static Result<void> create(const std::filesystem::path& file, PageNumber own_page,
                              const ClusterMeta& meta);
@@ -56,6 +59,7 @@ class PageCopy final : public SqliteCopy {
   Result<void> trust_content();
   // Whether the pages are as trust_content() has found them, and not as the log has left them.
   bool has_left_log();
+  bool lacks_stamp() const { return lacks_stamp_; }
   bool is_held_up_by_readers() const { return log_.is_overlong(); }
   // Like apply() and commit_at() for each of its batches. Precondition: the history is empty.
   Result<void> commit_group(const BatchGroup& group);
@@ -119,6 +123,7 @@ class PageCopy final : public SqliteCopy {
   // See OwnRow::log_base.
   std::uint64_t log_base_;
   bool is_writing_ = false;
+  bool lacks_stamp_ = false;
 };
 
 }  // namespace quorate

@@ -107,7 +107,7 @@ TEST_CASE("plain: a wrong or missing stamp, and another database's state, are no
     flipped[at] ^= 1;
     CHECK(error_with(flipped) == ErrorCode::quarantined);
   }
-  CHECK(error_with(std::string(sound).replace(72, 20, 20, '\0')) == ErrorCode::corrupt);
+  CHECK(error_with(std::string(sound).replace(72, 20, 20, '\0')) == ErrorCode::quarantined);
   new_plain(directory.path() / "other.db");
   CHECK(error_with(whole_file(directory.path() / "other.db")) == ErrorCode::quarantined);
 }
@@ -136,6 +136,26 @@ TEST_CASE("plain: another program's rows are distrusted until the content is tru
   engine.reopen();
   CHECK(engine.content().tables.at("t").rows == 2);
   CHECK(expect_value(engine->read_meta())->node_id == "n1");
+}
+
+TEST_CASE("plain: after another program's VACUUM, only a copy that was closed can be trusted") {
+  const TemporaryDirectory directory;
+  const fs::path file = directory.path() / "data.db";
+  const fs::path cut = directory.path() / "cut.db";
+  auto engine = new_plain(file);
+  const auto changes = sealed_changes(*engine, "CREATE TABLE t (a)");
+  apply_changes(*engine, changes, {20, 5}, {.clock_us = 99});
+  for (const char* suffix : {"", "-wal", "-state", "-state-wal"})
+    fs::copy_file(with_suffix(file, suffix), with_suffix(cut, suffix));
+  engine.reset();
+  for (const fs::path& each : {file, cut})
+    SQLite::Database(each.string(), SQLite::OPEN_READWRITE).exec("VACUUM");
+  CHECK_FALSE(open_test_engine(kPlainSqlite, cut).has_value());
+  engine = expect_value(open_test_engine(kPlainSqlite, file));
+  CHECK(engine->read_meta().error().code == ErrorCode::corrupt);
+  expect_ok(engine->trust_content());
+  CHECK(expect_value(engine->read_meta())->applied == Position{20, 5});
+  expect_ok(engine->check_health());
 }
 
 TEST_CASE("plain: the replay brings the term and the clock up to the stamp") {
