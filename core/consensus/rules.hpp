@@ -158,6 +158,8 @@ enum class Rule {
   refuse_culprits,
   // A request is not sent to a third leader after two were lost without answering it.
   give_up_after_two_leaders,
+  // Nodes tell the leader which members they cannot reach, so that the status shows it.
+  report_missing_links,
   // The first further database is created only once every member can store it.
   databases_need_all_members,
   // A database that is opened again runs no write before it has applied what it had proposed.
@@ -271,6 +273,7 @@ inline constexpr auto kRules = std::to_array<std::pair<Rule, std::string_view>>(
     {Rule::vote_for_what_is_committed, "vote_for_what_is_committed"},
     {Rule::refuse_culprits, "refuse_culprits"},
     {Rule::give_up_after_two_leaders, "give_up_after_two_leaders"},
+    {Rule::report_missing_links, "report_missing_links"},
     {Rule::databases_need_all_members, "databases_need_all_members"},
     {Rule::wait_for_own_proposals, "wait_for_own_proposals"},
     {Rule::keep_outcomes_when_closed, "keep_outcomes_when_closed"},

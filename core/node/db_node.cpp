@@ -361,6 +361,7 @@ void DbNode::publish() {
   const bool lacks = lanes_.lacks_since_us().has_value();
   std::vector<NodeId> unreached = links_.look(cluster_.membership, id(), node_.now_us(),
                                               [this](const NodeId& to) { return reaches(to); });
+  if (!node_.keeps(Rule::report_missing_links)) unreached.clear();
   publisher_.publish({.durable = lanes_.durable(),
                       .state = health_.state(),
                       .is_short_of_space = space_.is_short(),

@@ -7,6 +7,7 @@ add_executable(quorate-sim
   cluster_state.cpp
   controls.cpp
   deadly_requests.cpp
+  lasting_faults.cpp
   main.cpp
   network.cpp
   old_copies.cpp
@@ -26,6 +27,7 @@ add_executable(quorate-sim
   turns.cpp
   upgrade.cpp
   world.cpp
+  ../../server/health/cluster_verdicts.cpp
 )
 target_link_libraries(quorate-sim PRIVATE quorate_core quorate_engines quorate_allocator CLI11::CLI11)
 add_test(NAME sim COMMAND quorate-sim --seeds 50)

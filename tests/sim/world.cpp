@@ -28,7 +28,8 @@ World::World(std::uint64_t seed, std::optional<Rule> broken, bool verbose)
       network_(scheduler_, executor_),
       broken_(broken),
       verbose_(verbose),
-      has_databases_(has_databases(seed, broken)) {
+      has_databases_(has_databases(seed, broken)),
+      has_lasting_fault_(seed % 11 < 2) {
   Random& random = scheduler_.random;
   hunts_leaders_ = random.chance(450);
   const std::int64_t sizes[] = {3, 3, 3, 3, 5, 2};
@@ -194,7 +195,7 @@ void World::start(Host& host) {
        .readers = *host.readers,
        .lanes = *host.lanes,
        .lane_timers = *host.lane_timers,
-       .transport = network_,
+       .transport = network_.end_of(host.config.id),
        .observer = coordinator.observer(),
        .part_bytes = part_bytes_,
        .broken = broken_,
@@ -234,7 +235,7 @@ void World::start_witness(Host& host, std::unique_ptr<SimLogStore> log) {
                                     .timing = host.timing,
                                     .log = std::move(log),
                                     .consensus = *host.consensus,
-                                    .transport = network_,
+                                    .transport = network_.end_of(host.config.id),
                                     .observer = coordinator_of(host).observer(),
                                     .broken = broken_});
   if (!witness) throw Violation(host.config.id + " does not start: " + witness.error().message);
@@ -451,6 +452,7 @@ void World::run_scenarios() {
             &World::check_overtaken_attempt});
   if (scheduler_.random.chance(200)) run_some({&World::check_stalled_leader});
   if (scheduler_.random.chance(250)) run_some({&World::check_deadly_request});
+  if (has_lasting_fault_) check_lasting_fault();
 }
 
 Summary World::run() {

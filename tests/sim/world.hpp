@@ -373,6 +373,13 @@ class World {
   void check_removal_from_two();
   void check_failed_handover();
 
+  // lasting_faults.cpp
+  bool is_served_through(const Host& entrance);
+  ClusterStatus status_at(const Host& entrance);
+  void check_service(const Host& entrance, bool has_majority);
+  void check_safe_to_stop(Host& stopped, const Host& entrance);
+  void check_lasting_fault();
+
   // old_copies.cpp
   struct OldCopy;
   static std::shared_ptr<OldCopy> copy_of(const Host& host);
@@ -452,6 +459,7 @@ class World {
   bool verbose_;
   // Whether there are further databases besides `main`.
   bool has_databases_;
+  bool has_lasting_fault_;
   std::vector<std::unique_ptr<Host>> hosts_;
   // One for all hosts, or one per host.
   std::vector<std::unique_ptr<MultiDbCoordinator>> coordinators_;
