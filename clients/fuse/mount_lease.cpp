@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "clients/fuse/lease_clock.hpp"
+#include "common/json/application_json.hpp"
 #include "core/cluster/database_info.hpp"
 #include "core/util/random_number.hpp"
 
@@ -30,11 +31,7 @@ bool is_of_leader(const std::string& response) {
 
 void add_health(JsonTree& body, const MountReport& report) {
   if (report.is_cache_full) body["is_cache_full"] = true;
-  const ApplicationReport& application = report.application;
-  if (application.state == ApplicationReport::State::none) return;
-  body["application"] = {{"state", to_string(application.state)},
-                         {"exit_code", application.exit_code},
-                         {"failures", application.failures}};
+  add_application(body, report.application);
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 // GET /v1/volume and /v1/volumes
 #include <utility>
 
+#include "common/json/application_json.hpp"
 #include "common/json/json_tree.hpp"
 #include "core/volumes/volume_results.hpp"
 #include "server/api/admin/cluster_json.hpp"
@@ -19,12 +20,7 @@ JsonTree volume_host_json(const MountReport& host) {
                 {"directory", host.directory},
                 {"lag_ms", host.lag_ms},
                 {"is_silent", is_silent(host)}};
-  if (const ApplicationReport& application = host.application;
-      application.state != ApplicationReport::State::none) {
-    json["application"] = {{"state", to_string(application.state)},
-                           {"exit_code", application.exit_code},
-                           {"failures", application.failures}};
-  }
+  add_application(json, host.application);
   return json;
 }
 
