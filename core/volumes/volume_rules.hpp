@@ -90,6 +90,15 @@ enum class VolumeRule : std::uint8_t {
   hold_responses,
   // and leaves only under a valid lease.
   respond_under_lease,
+
+  // --- the service ---
+
+  // An owner leaves the volume to a standby if its cache hangs,
+  yield_when_stalled,
+  // or if its commits do not arrive.
+  yield_when_stuck,
+  // The status fails while an owner gets nothing committed.
+  name_stalled_owner,
 };
 
 inline VolumeRule& broken_volume_rule() {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "core/volumes/volume_rules.hpp"
 #include "server/api/mount_list.hpp"
 
 namespace quorate::volume {
@@ -32,7 +33,7 @@ Verdict failure_on(const MountReport& host, bool runs_again) {
 }
 
 Verdict judge_running_owner(const MountReport& owner) {
-  if (owner.lag_ms >= kStalledOwnerMs) {
+  if (owner.lag_ms >= kStalledOwnerMs && obeys(VolumeRule::name_stalled_owner)) {
     return {.reason = HealthReason::owner_stalled,
             .detail = "Its owner on " + owner.host + " has waited for its disk or a commit for " +
                       std::to_string(owner.lag_ms / 1'000) + " s."};

@@ -7,6 +7,7 @@
 
 #include "clients/fuse/lease_clock.hpp"
 #include "clients/volume/tree/change_outbox.hpp"
+#include "core/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
 namespace {
@@ -61,8 +62,9 @@ SteadyTime OwnerWatch::check() {
       std::chrono::floor<std::chrono::microseconds>(now.time_since_epoch()).count();
   rounds_.check(now_us);
   if (has_tree_) tree_watch_.check(now_us);
-  const bool is_stuck = is_link_stuck(now);
-  const bool is_stalled = is_stuck || stalled_for() >= kMaxOwnerStall;
+  const bool is_stuck = is_link_stuck(now) && obeys(VolumeRule::yield_when_stuck);
+  const bool is_stalled =
+      is_stuck || (stalled_for() >= kMaxOwnerStall && obeys(VolumeRule::yield_when_stalled));
   if (!is_stalled || now >= successor_check_due_) {
     successor_check_due_ = is_stalled ? now + kSuccessorCheckPause : SteadyTime();
     const bool withholds = is_stalled && has_successor_().value_or(was_withheld_);

@@ -19,7 +19,7 @@
 #include "server/http/problem.hpp"
 #include "server/http/request_target.hpp"
 #include "server/mounts/mount_handlers.hpp"
-#include "server/mounts/mount_requests.hpp"
+#include "server/mounts/report_decoding.hpp"
 #include "server/volumes/volume_handlers.hpp"
 #include "tests/sim/sim_log.hpp"
 
@@ -35,7 +35,8 @@ std::int64_t travel_us() {
 }
 
 HandlerResult route(const ServedDatabase& served, const HttpRequest& request) {
-  if (request.path.ends_with("/volume")) return post_volume(served, request);
+  if (request.path.ends_with("/volume"))
+    return request.body.empty() ? get_volume(served, request) : post_volume(served, request);
   if (request.path.ends_with("/volume/query")) return post_volume_query(served, request);
   if (request.path.ends_with("/pages")) return post_pages(served, request);
   if (request.path.ends_with("/query")) return post_pages_query(served, request);
@@ -94,8 +95,10 @@ struct SimCluster::Node {
     const std::string& path = request->path;
     // Without an identity, mounts use only the nodes that they are given.
     if (path == kIdentityPath) return respond(HttpResponse{.body = "{}"});
-    if (path.starts_with("/v1/mounts/"))
-      return report(parse_mount_id(path.substr(path.rfind('/') + 1), "").value(), respond);
+    if (path.starts_with("/v1/mounts/")) {
+      request->path_arguments = {path.substr(path.rfind('/') + 1)};
+      return report(decode_mount_report(*request).value(), respond);
+    }
     boost::asio::co_spawn(
         is_stalled ? handlers.stalled : handlers.context, route(served, *request),
         [request, respond](const std::exception_ptr& thrown, const Result<HttpResponse>& response) {
@@ -104,8 +107,8 @@ struct SimCluster::Node {
         });
   }
 
-  void report(MountId mount, const Respond& respond) {
-    coordinator.call_mounts({.report = MountReport{.id = mount}}, within(10 * kSecond),
+  void report(const MountReport& mount, const Respond& respond) {
+    coordinator.call_mounts({.report = mount}, within(10 * kSecond),
                             [this, respond](const Result<MountList>& recorded) {
                               if (!recorded) return respond(fail(recorded));
                               respond(HttpResponse{.body = leads() ? R"({"is_leader":true})" : ""});
@@ -300,7 +303,8 @@ Result<FetchedResponse> SimCluster::fetch(LinkFaults& link, const FetchRequest& 
   std::int64_t when_us = std::max(now_us(), node.paused_until_us) + travel_us();
   if (has(link.holds_requests_us))
     when_us = link.holds_requests_us + random().between(0, 4 * kSecond);
-  if (!has(link.loses_requests_us)) world_.executor().post_at(when_us, arrive);
+  const bool is_lost = has(link.loses_requests_us) || (link.drops && link.drops(request));
+  if (!is_lost) world_.executor().post_at(when_us, arrive);
   if (has(link.repeats_requests_us))
     world_.executor().post_at(when_us + random().between(0, 2 * kSecond), arrive);
   const FetchProgress progress{.moved_at = SteadyTime::clock::now(), .is_sent = true};

@@ -32,6 +32,8 @@ struct LinkFaults {
   // run_stalled_handlers().
   std::function<bool(const FetchRequest&)> refuses = {};
   std::function<bool(const FetchRequest&)> stalls = {};
+  // If set, it chooses the requests that vanish.
+  std::function<bool(const FetchRequest&)> drops = {};
 };
 
 // Calls that return something block.

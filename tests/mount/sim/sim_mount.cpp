@@ -71,7 +71,8 @@ SimMount::SimMount(SimCluster& cluster, LinkFaults& link, const HostPlan& plan,
       entry_(new_entry(context_)) {}
 
 Result<void> SimMount::start() {
-  if (auto reported = lease_.start([] { return MountReport(); }); !reported) return reported;
+  if (auto reported = lease_.start([] { return MountReport{.mode = "shared"}; }); !reported)
+    return reported;
   while (context_.mode == MountMode::exclusive && !entry_->try_to_own()) {
     if (random().chance(100)) [[maybe_unused]]
       const auto fetched = entry_->prefetch();

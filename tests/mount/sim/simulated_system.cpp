@@ -252,6 +252,14 @@ int pthread_cond_broadcast(pthread_cond_t* condition) noexcept {
   return 0;
 }
 
+ssize_t pwrite(int file, const void* bytes, size_t size, off_t offset) {
+  const mount_sim::System* const system = mount_sim::running_system();
+  if (system != nullptr && system->running != nullptr &&
+      system->running->process->has_hanging_disk())
+    mount_sim::wait_for_signal(nullptr, mount_sim::kNever);
+  return ::syscall(SYS_pwrite64, file, bytes, size, offset);
+}
+
 // No machine loses its power.
 int fsync(int) {
   return 0;

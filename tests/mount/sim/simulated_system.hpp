@@ -46,6 +46,9 @@ class Process {
   // Does the work on the calling thread, as if that were one of this process for so long.
   void serve(const std::function<void()>& work);
   void pause(std::int64_t time_us) { executor_.block_until(now_us() + time_us); }
+  // From now on, its threads wait for ever in each write to a file.
+  void hang_disk() { has_hanging_disk_ = true; }
+  bool has_hanging_disk() const { return has_hanging_disk_; }
   // Its threads never run again, and unwind nothing.
   void kill() { is_alive_ = false; }
   bool is_alive() const { return is_alive_; }
@@ -54,6 +57,7 @@ class Process {
  private:
   sim::SimExecutor executor_;
   bool is_alive_ = true;
+  bool has_hanging_disk_ = false;
 };
 
 // A value that a thread waits for. Only the first one counts.

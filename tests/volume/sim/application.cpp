@@ -71,6 +71,7 @@ void Application::acknowledge(std::size_t thread) {
     if (start_ != stage_.starts) violate("a former owner sends a response");
   }
   life_->acknowledge(thread);
+  stage_.acknowledged_us = now_us();
   if (!stage_.at_acknowledgement || random().chance(500)) return;
   std::exchange(stage_.at_acknowledgement, {})();
   // A process that is killed or paused stops only when it waits.

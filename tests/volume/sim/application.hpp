@@ -4,6 +4,7 @@
 
 #include "clients/volume/host/hosted_application.hpp"
 #include "clients/volume/kernel/volume_calls.hpp"
+#include "core/host/stall_watch.hpp"
 #include "tests/volume/sim/history.hpp"
 #include "tests/volume/sim/plan.hpp"
 #include "tests/volume/sim/system.hpp"
@@ -15,6 +16,7 @@ struct Stage {
   Plan plan;
   History history = {};
   std::uint64_t starts = 0;
+  std::int64_t acknowledged_us = 0;
   // If set, it is called once, right after one of the next acknowledgements.
   std::function<void()> at_acknowledgement = {};
 };
@@ -23,7 +25,10 @@ class Application final : public HostedApplication {
  public:
   Application(Stage& stage, std::string host) : stage_(stage), host_(std::move(host)) {}
 
-  bool poll_stop_request() override { return is_stop_requested_; }
+  bool poll_stop_request() override {
+    rounds_.beat();
+    return is_stop_requested_;
+  }
   void announce(const std::string& status) override;
   Result<void> start(VolumeTree& tree, Shipper& shipper, ResponseGate gate,
                      std::function<std::chrono::milliseconds()> time_left) override;
@@ -35,6 +40,7 @@ class Application final : public HostedApplication {
   bool has_responses() override { return false; }
   void close() override {}
 
+  StallWatch& rounds() { return rounds_; }
   void request_stop() { is_stop_requested_ = is_terminated_ = true; }
   bool is_terminated() const { return is_terminated_; }
   bool is_running() const { return life_ != nullptr && may_run(); }
@@ -64,6 +70,7 @@ class Application final : public HostedApplication {
   Stage& stage_;
   const std::string host_;
   std::string status_;
+  StallWatch rounds_;
   std::optional<VolumeCalls> calls_;
   std::optional<ResponseGate> gate_;
   std::function<std::chrono::milliseconds()> time_left_;

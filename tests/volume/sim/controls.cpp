@@ -9,7 +9,7 @@ namespace {
 struct Control {
   VolumeRule rule;
   std::string_view name;
-  // The only ones of the trial.
+  // The only ones of the trial. A lasting fault has no action, and may follow any others.
   std::string_view fault;
   std::string_view action;
   // Where the search begins. If `--controls` finds a seed only after others, store that one.
@@ -17,6 +17,7 @@ struct Control {
 
   bool suits(std::uint64_t seed) const {
     const Plan plan(seed);
+    if (action.empty()) return plan.lasting_fault == fault;
     const bool is_of_relay =
         rule == VolumeRule::hold_responses || rule == VolumeRule::respond_under_lease;
     return plan.faults == std::set{fault} && plan.actions == std::set{action} &&
@@ -69,6 +70,9 @@ constexpr auto kControls = std::to_array<Control>({
     {VolumeRule::ship_before_release, "ship_before_release", "move", "write", 1102},
     {VolumeRule::hold_responses, "hold_responses", "killed host", "fsync", 627},
     {VolumeRule::respond_under_lease, "respond_under_lease", "paused host", "fsync", 70761},
+    {VolumeRule::yield_when_stalled, "yield_when_stalled", "hanging cache", "", 0},
+    {VolumeRule::yield_when_stuck, "yield_when_stuck", "lost commits", "", 0},
+    {VolumeRule::name_stalled_owner, "name_stalled_owner", "all caches hang", "", 0},
 });
 
 }  // namespace

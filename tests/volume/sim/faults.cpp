@@ -65,10 +65,6 @@ void cause_outage(World& world, SimHost&) {
   sleep_us(time_us);
 }
 
-bool is_step(const FetchRequest& request) {
-  return request.url.contains("/volume?");
-}
-
 bool is_takeover(const FetchRequest& request) {
   if (!is_step(request)) return false;
   const VolumeStep step = decode_volume_step(request.body).value();

@@ -18,4 +18,9 @@ struct Fault {
 
 std::span<const Fault> all_faults();
 
+// Whether it would change the volume or its owner.
+inline bool is_step(const FetchRequest& request) {
+  return request.url.contains("/volume?");
+}
+
 }  // namespace quorate::volume::simulation

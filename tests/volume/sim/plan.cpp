@@ -2,6 +2,7 @@
 
 #include "tests/volume/sim/actions.hpp"
 #include "tests/volume/sim/faults.hpp"
+#include "tests/volume/sim/lasting_faults.hpp"
 
 namespace quorate::volume::simulation {
 namespace {
@@ -29,6 +30,8 @@ Plan::Plan(std::uint64_t seed) {
   calls_wait = dice.chance(650);
   tombstones_expire = dice.chance(400);
   hosts = dice.chance(250) ? 3 : 2;
+  if (dice.chance(150))
+    lasting_fault = all_lasting_faults()[dice.next() % all_lasting_faults().size()].name;
 }
 
 }  // namespace quorate::volume::simulation

@@ -16,6 +16,8 @@ struct Plan {
   // Their names in faults.cpp and actions.cpp.
   std::set<std::string_view> faults;
   std::set<std::string_view> actions;
+  // Its name in lasting_faults.cpp, or empty. It follows the others.
+  std::string_view lasting_fault;
   // The faults are no reason for an ownership to end.
   bool is_mild = true;
   // False for `--sync response`.

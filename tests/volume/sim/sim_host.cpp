@@ -1,9 +1,12 @@
 #include "tests/volume/sim/sim_host.hpp"
 
+#include <algorithm>
 #include <utility>
 
+#include "clients/volume/host/owner_watch.hpp"
 #include "clients/volume/host/ownership.hpp"
 #include "clients/volume/host/standby.hpp"
+#include "clients/volume/link/live_hosts.hpp"
 
 namespace quorate::volume::simulation {
 
@@ -35,16 +38,30 @@ void SimHost::stand_by_and_own() {
   const StandbyOptions options{.yields = std::exchange(has_moved_, false)};
   SimLink way(cluster_, link);
   mount::MountLease lease(way.client, mount::Millis(mount::kShortestLeaseMs));
-  while (!lease.start([] { return MountReport(); })) sleep_us(100 * kMs);
   const HostParts parts{.link = way.volume, .lease = lease, .application = application()};
   const std::unique_ptr<Follower> follower = create_follower(cache, way.volume);
-  const Result<bool> owns = Standby(parts, *follower, options).wait_for_volume();
+  Standby standby(parts, *follower, options);
+  OwnerWatch watch(lease, application().rounds(),
+                   {.steps = way.volume.stuck_steps(), .stays_until = stays_stuck_until_}, [&] {
+                     return has_successor(way.client, way.volume.address(), lease.owner().mount);
+                   });
+  std::optional<Ownership> ownership;
+  const auto describe = [&] {
+    const mount::Millis lag =
+        ownership ? std::max(watch.stalled_for(), ownership->waiting_for()) : standby.lag();
+    return MountReport{.mode = ownership ? "exclusive" : "standby",
+                       .lag_ms = static_cast<std::uint32_t>(lag.count()),
+                       .volume = mount_sim::kDatabaseId};
+  };
+  while (!lease.start(describe)) sleep_us(100 * kMs);
+  const Result<bool> owns = standby.wait_for_volume();
   if (!owns) violate("a standby fails: " + owns.error().message);
 
-  std::optional<Ownership> ownership;
   if (*owns) {
-    const Result<OwnershipEnd> end =
-        ownership.emplace(parts, follower->into_tree({.local_patterns = {"*.tmp"}})).run();
+    ownership.emplace(parts, follower->into_tree({.local_patterns = {"*.tmp"}}));
+    watch.follow(ownership->tree());
+    const Result<OwnershipEnd> end = ownership->run();
+    stays_stuck_until_ = watch.stays_stuck_until();
     trace(name() + ": The ownership ends. " + (end ? "" : end.error().message));
     if (stage_.plan.is_mild) violate("an ownership ends without a reason");
     // Damage may hit an unsent block, and an orderly end does not wait for ever.

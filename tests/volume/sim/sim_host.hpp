@@ -2,6 +2,7 @@
 // again whenever it ends.
 #pragma once
 
+#include "clients/fuse/patience.hpp"
 #include "clients/volume/link/cluster_volume.hpp"
 #include "clients/volume/tree/volume_cache.hpp"
 #include "tests/mount/sim/sim_cluster.hpp"
@@ -45,6 +46,7 @@ class SimHost {
   std::deque<Process> processes_;
   std::deque<Application> applications_;
   bool has_moved_ = false;
+  mount::Millis stays_stuck_until_{0};
 };
 
 }  // namespace quorate::volume::simulation

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "tests/volume/sim/faults.hpp"
+#include "tests/volume/sim/lasting_faults.hpp"
 
 namespace quorate::volume::simulation {
 namespace {
@@ -37,11 +38,25 @@ std::uint64_t cause_faults(World& world) {
   return count;
 }
 
-// Each new life checks what it finds: first on a standby's cache, and then on an empty one.
-void check_copies(World& world) {
+void calm_down(World& world) {
   trace("all is calm");
   world.cluster.network().calm(500);
   world.stage.plan.is_mild = false;
+}
+
+void cause_lasting_fault(World& world) {
+  // Longer than the earlier faults can go on.
+  constexpr std::int64_t kSettlingUs = 12 * kSecond;
+  Plan& plan = world.stage.plan;
+  plan.actions = {"fsync"};
+  sleep_us(kSettlingUs);
+  SimHost& owner = world.wait_for_owner();
+  trace(std::string(plan.lasting_fault) + " (" + owner.name() + ")");
+  std::ranges::find(all_lasting_faults(), plan.lasting_fault, &Fault::name)->cause(world, owner);
+}
+
+// Each new life checks what it finds: first on a standby's cache, and then on an empty one.
+void check_copies(World& world) {
   world.wait_for_owner().process().kill();
   world.wait_for_owner();
   for (SimHost& host : world.hosts) host.kill_and_wipe();
@@ -65,6 +80,8 @@ mount_sim::SeedCounts run_trial(std::uint64_t seed, const std::filesystem::path&
     world = new World(seed, directory);
     set_up(*world);
     const std::uint64_t faults = cause_faults(*world);
+    calm_down(*world);
+    if (!world->stage.plan.lasting_fault.empty()) cause_lasting_fault(*world);
     check_copies(*world);
     const History& history = world->stage.history;
     counts = mount_sim::SeedCounts{mount_sim::scheduler().events_run(),
