@@ -15,7 +15,7 @@
 #include "clients/mount/mount_command.hpp"
 #include "clients/volume/cli/run_command.hpp"
 #include "clients/volume/cli/volume_commands.hpp"
-#include "clients/volume/kernel/mapping_writer.hpp"
+#include "clients/volume/kernel/file_helper.hpp"
 #include "common/process/escaped_output.hpp"
 #include "common/process/logging.hpp"
 #include "engines/registry.hpp"
@@ -64,8 +64,8 @@ int main(int argc, char** argv) {
   // The check for leaks would start a child, and wait for ever once the holder has killed that.
   if (command == quorate::child::kKeeperArgument)
     std::_Exit(quorate::child::run_keeper({argv + 2, argv + argc}));
-  if (command == quorate::volume::kMappingWriterArgument && argc == 3)
-    std::_Exit(quorate::volume::run_mapping_writer(argv[2]));
+  if (command == quorate::volume::kFileHelperArgument && argc == 3)
+    std::_Exit(quorate::volume::run_file_helper(argv[2]));
   if (command == "fault" && argc == 3) return quorate::run_fault(argv[2]);
   const bool is_helper = command == quorate::mount::kHelperCommand;
   if (!is_helper && command != "mount" && command != "run" && command != "volume")

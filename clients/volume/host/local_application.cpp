@@ -78,7 +78,8 @@ Result<void> LocalApplication::start(VolumeTree& tree, Shipper& shipper, Respons
   calls_.emplace(tree, shipper, options_.calls_wait);
   if (auto mounted = mount_.start(options_.directory, *calls_); !mounted) return mounted;
   is_mounted_ = true;
-  if (auto started = mappings_.emplace(*calls_).start(options_.directory); !started) return started;
+  if (auto started = helper_.start(options_.directory); !started) return started;
+  mappings_.emplace(*calls_, helper_);
   announce("Mounted on " + options_.directory.string());
   if (options_.command.empty()) return {};
   const auto lease_left = [time_left] { return time_left() - child::kFreezeTime; };

@@ -61,6 +61,7 @@ class LocalApplication final : public HostedApplication {
   SupervisedCommand command_{signals_, options_.supervision, options_.failures};
   std::optional<VolumeCalls> calls_;
   VolumeMount mount_;
+  FileHelper helper_;
   std::optional<MappingWriter> mappings_;
   Mutex relay_mutex_;
   std::unique_ptr<ResponseRelay> relay_ GUARDED_BY(relay_mutex_);
