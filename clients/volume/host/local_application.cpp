@@ -8,6 +8,7 @@
 #include "clients/fuse/process_freezer.hpp"
 #include "clients/volume/copy/mode_without_acl.hpp"
 #include "clients/volume/host/volume_opening.hpp"
+#include "clients/volume/kernel/outdated_files.hpp"
 #include "clients/volume/tree/change_outbox.hpp"
 
 namespace quorate::volume {
@@ -153,6 +154,8 @@ void LocalApplication::close() {
     relay_.reset();
   }
   command_.process().wait(kMaxKeeperExitTime);
+  if (options_.command.empty() && mappings_ && calls_ && !mount_.has_ended())
+    evict_open_files(*calls_, mount_, helper_);
 }
 
 void LocalApplication::unmount() {

@@ -28,11 +28,19 @@ struct HelperRequest {
 };
 
 int do_file_job(const File& top, const HelperRequest& request) {
+  using Job = FileHelper::Job;
+  const int access = request.job == Job::spoil_wal_index ? O_WRONLY : O_RDONLY;
   const OwnedDescriptor file(
-      ::openat(top.descriptor(), request.path.data(), O_RDONLY | O_NOFOLLOW | O_NONBLOCK));
+      ::openat(top.descriptor(), request.path.data(), access | O_NOFOLLOW | O_NONBLOCK));
   struct stat status = {};
   if (!file.is_open() || ::fstat(file.get(), &status) != 0) return errno;
   if (status.st_ino != request.inode) return ESTALE;
+  if (request.job == Job::evict) return ::posix_fadvise(file.get(), 0, 0, POSIX_FADV_DONTNEED);
+  if (request.job == Job::spoil_wal_index) {
+    // Both copies of its header: https://sqlite.org/walformat.html#the_wal_index_header
+    constexpr std::array<char, 96> kBlankHeader{};
+    return ::pwrite(file.get(), kBlankHeader.data(), kBlankHeader.size(), 0) < 0 ? errno : 0;
+  }
   // On FUSE, syncfs() does not wait for the pages, but fsync() does.
   return ::fsync(file.get()) == 0 ? 0 : errno;
 }

@@ -28,6 +28,10 @@ class FileHelper {
   enum class Job : std::uint8_t {
     // Waits until the tree has the changed pages of the file's mappings.
     write_back,
+    // Has the kernel forget the file's pages, but for those that are mapped or changed.
+    evict,
+    // Makes SQLite rebuild this WAL index, and so read the WAL again.
+    spoil_wal_index,
   };
 
   // Error: io_error.

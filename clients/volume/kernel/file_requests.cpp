@@ -58,7 +58,10 @@ void add_file_requests(fuse_lowlevel_ops& operations) {
   };
   operations.read = [](fuse_req_t request, fuse_ino_t inode, std::size_t size, off_t offset,
                        fuse_file_info*) {
-    const OrErrno<std::string> bytes = tree_of(request).read(inode, offset, size);
+    // As on a dead mount. SQLite would take EIO for corruption.
+    const OrErrno<std::string> bytes = calls_of(request).is_retired()
+                                           ? std::unexpected(ENOTCONN)
+                                           : tree_of(request).read(inode, offset, size);
     if (accept_outcome(request, bytes)) fuse_reply_buf(request, bytes->data(), bytes->size());
   };
   operations.fallocate = [](fuse_req_t request, fuse_ino_t, int mode, off_t offset, off_t size,

@@ -38,7 +38,8 @@ bool clears_set_id(const StatusChange& change, uid_t caller) {
 }
 
 void reply_with_status(fuse_req_t request, const OrErrno<struct stat>& status) {
-  if (accept_outcome(request, status)) fuse_reply_attr(request, &*status, kKernelCacheSeconds);
+  if (!accept_outcome(request, status)) return;
+  fuse_reply_attr(request, &*status, calls_of(request).is_retired() ? 0 : kKernelCacheSeconds);
 }
 
 void serve_setattr(fuse_req_t request, fuse_ino_t inode, struct stat* wanted, int fields,

@@ -42,7 +42,17 @@ std::unique_ptr<FileHandle> VolumeCalls::open(InodeId inode, int flags, bool is_
   file->use = sqlite_.open(inode, flags);
   file->has_changed = is_new;
   file->earlier_write_backs = write_backs_;
+  const MutexLock lock(mutex_);
+  ++handles_[inode];
   return file;
+}
+
+std::vector<InodeId> VolumeCalls::open_files() {
+  std::vector<InodeId> inodes;
+  const MutexLock lock(mutex_);
+  inodes.reserve(handles_.size());
+  for (const auto& [inode, count] : handles_) inodes.push_back(inode);
+  return inodes;
 }
 
 OrErrno<std::size_t> VolumeCalls::write(FileHandle& file, std::uint64_t offset,
@@ -122,6 +132,8 @@ OrErrno<void> VolumeCalls::flush(const FileHandle& file) {
 
 void VolumeCalls::release(std::unique_ptr<FileHandle> file) {
   sqlite_.close(file->use);
+  const MutexLock lock(mutex_);
+  if (--handles_.at(file->inode) == 0) handles_.erase(file->inode);
 }
 
 OrErrno<struct stat> VolumeCalls::create(InodeId directory, std::string_view name,

@@ -6,6 +6,7 @@
 
 #include <atomic>
 #include <cerrno>
+#include <map>
 #include <memory>
 
 #include "clients/volume/kernel/sqlite_commits.hpp"
@@ -38,9 +39,14 @@ class VolumeCalls {
   VolumeTree& tree() { return tree_; }
   bool waits() const { return waits_; }
 
+  // The tree is no longer the volume's, so the kernel gets nothing more to cache.
+  void retire() { is_retired_ = true; }
+  bool is_retired() const { return is_retired_; }
+  std::vector<InodeId> open_files() EXCLUDES(mutex_);
+
   // Ignores O_TRUNC, which is a change_status(). `is_new` is for a file that the same open() has
   // made with tree().create(): its name is waited for together with its bytes.
-  std::unique_ptr<FileHandle> open(InodeId inode, int flags, bool is_new = false);
+  std::unique_ptr<FileHandle> open(InodeId inode, int flags, bool is_new = false) EXCLUDES(mutex_);
   OrErrno<std::size_t> write(FileHandle& file, std::uint64_t offset, std::string_view bytes);
   // For pages of a shared mapping, at any time. It does not wait: msync() ends with a sync().
   OrErrno<std::size_t> write_back(FileHandle& file, std::uint64_t offset, std::string_view bytes);
@@ -52,7 +58,7 @@ class VolumeCalls {
   OrErrno<void> sync(InodeId inode, std::uint32_t thread = 0);
   // For each close() of a descriptor. release() follows the last one.
   OrErrno<void> flush(const FileHandle& file);
-  void release(std::unique_ptr<FileHandle> file);
+  void release(std::unique_ptr<FileHandle> file) EXCLUDES(mutex_);
 
   // As those of the tree.
   OrErrno<struct stat> create(InodeId directory, std::string_view name, const NewInode& wanted);
@@ -80,7 +86,10 @@ class VolumeCalls {
   SqliteCommits sqlite_;
   // The kernel writes a mapping back through any handle of its file, so these count for all.
   std::atomic<std::uint64_t> write_backs_ = 0;
+  std::atomic<bool> is_retired_ = false;
   Mutex mutex_;
+  // How many handles each open file has.
+  std::map<InodeId, std::size_t> handles_ GUARDED_BY(mutex_);
   // Both are of the last sync() that came before a commit of SQLite.
   std::uint32_t syncing_thread_ GUARDED_BY(mutex_) = 0;
   InodeId synced_file_ GUARDED_BY(mutex_) = 0;

@@ -51,9 +51,15 @@ Result<void> VolumeMount::start(const std::filesystem::path& directory, VolumeCa
         "a program has written to " + directory.string() +
         " while it was not mounted. Stop that program, and move its files away.");
   }
-  choose_transport(*session);
+  kernel_ = *session;
+  choose_transport(kernel_);
   session_.serve();
   return {};
+}
+
+// A negative offset leaves the pages alone.
+void VolumeMount::expire_status(InodeId inode) const {
+  fuse_lowlevel_notify_inval_inode(kernel_, inode, -1, 0);
 }
 
 }  // namespace quorate::volume

@@ -26,11 +26,14 @@ class VolumeMount {
   int device() const { return session_.device(); }
   // Whether somebody else has unmounted it.
   bool has_ended() const { return session_.has_ended(); }
+  // Has the kernel ask for the file's size and times at their next use. Does not wait.
+  void expire_status(InodeId inode) const;
   // Uncovers the directory. Files that are open keep working.
   void unmount() { session_.unmount(); }
 
  private:
   mount::FuseSession session_;
+  fuse_session* kernel_ = nullptr;
 };
 
 }  // namespace quorate::volume
