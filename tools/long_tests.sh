@@ -51,7 +51,10 @@ run_fuse_chaos() {
 
 command_chaos_mount() { run_fuse_chaos tests/mount/chaos_run.py "$@"; }
 command_chaos_volume() { run_fuse_chaos tests/volume/volume_chaos.py "$@"; }
-command_chaos_service() { run_fuse_chaos tests/volume/service_chaos.py "$@"; }
+command_chaos_service() {
+  install_prometheus
+  run_fuse_chaos tests/volume/service_chaos.py "$@"
+}
 
 command_soak() {
   install_packages "${TEST_PACKAGES[@]}"

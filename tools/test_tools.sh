@@ -244,6 +244,10 @@ install_machine_system() {
   install_tool machine "$(cat tests/harness/machines/system.sh - <<<"$dependencies" | sha256sum | cut -c 1-16)" get_machine
 }
 
+install_prometheus() {
+  install_tool prometheus "$(debian_version)" get_prometheus
+}
+
 # What a test group needs besides the packages of all.
 install_for_group() {
   case $1 in
@@ -260,6 +264,7 @@ install_for_group() {
       install_packages "${CHAOS_PACKAGES[@]}"
       install_sqlite_builds
       install_applications
+      install_prometheus
       install_tool sqlite_ciphers "$SQLCIPHER3 $APSW_SQLITE3MC" get_sqlite_ciphers
       ;;
     machines)
@@ -283,7 +288,7 @@ install_for_group() {
       install_migration_tools
       install_pgbouncer
       install_proxies
-      install_tool prometheus "$(debian_version)" get_prometheus
+      install_prometheus
       install_s3_server
       ;;
     openapi)

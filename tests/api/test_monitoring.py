@@ -6,7 +6,6 @@ import subprocess
 import sys
 
 import pytest
-import requests
 import yaml
 
 from conftest import BINARY, ROOT
@@ -14,12 +13,10 @@ from conftest import BINARY, ROOT
 sys.path.append(str(ROOT / "tests/cluster"))
 from processes import Cluster  # noqa: E402  (found only now)
 
-from tests.harness.commands import LEASH, run  # noqa: E402
-from tests.harness.process import Process  # noqa: E402
+from tests.harness.commands import run  # noqa: E402
+from tests.harness.prometheus import RULES, TOOLS, Prometheus  # noqa: E402
 from tests.harness.waiting import eventually  # noqa: E402
 
-TOOLS = ROOT / "build/tools/prometheus/usr/bin"
-RULES = ROOT / "docs/operating/monitoring/alerts.yml"
 DASHBOARD = json.loads((ROOT / "docs/operating/monitoring/dashboard.json").read_text())
 PANELS = [panel for panel in DASHBOARD["panels"] if panel["type"] != "row"]
 VARIABLES = {"$__rate_interval": "5s", "$__range": "1m", "$job": "quorate", "$instance": ".*", "$node": ".*"}
@@ -44,36 +41,21 @@ def example(language):
     return re.search(rf"^```{language}\n(.*?)^```\n", text, re.DOTALL | re.MULTILINE)[1]
 
 
-class Prometheus(Process):
+class GuidesPrometheus(Prometheus):
     """Scrapes the cluster as docs/operating/monitoring.md says, but more often."""
 
     def __init__(self, folder, cluster):
         subprocess.run(["sh", "-ec", example("sh")], cwd=folder, check=True, timeout=TIMEOUT_S, env={
             "PATH": f"{BINARY.parent}:/usr/bin:/bin", "QUORATE_URL": cluster["n1"].url, "QUORATE_TOKEN": ADMIN_TOKEN})
-        (folder / "alerts.yml").write_text(RULES.read_text())
         config = yaml.safe_load(example("yaml"))
         [job] = config["scrape_configs"]
         del job["scheme"], job["tls_config"]
-        job["static_configs"] = [{"targets": [f"{node.address}:{node.http_port}" for node in cluster]}]
-        config["global"] = {"scrape_interval": "250ms", "scrape_timeout": "250ms", "evaluation_interval": "250ms"}
-        (folder / "prometheus.yml").write_text(yaml.safe_dump(config))
-        super().__init__(folder / "prometheus.log", folder)
-        self.launch([*LEASH, TOOLS / "prometheus", "--config.file=prometheus.yml", "--web.listen-address=127.0.0.1:0",
-                     "--storage.tsdb.path=data"])
-        self.address = re.search(r"address=(\S+)", self.wait_log('"Listening on" address='))[1]
-
-    def get(self, path, **parameters):
-        response = requests.get(f"http://{self.address}/api/v1/{path}", params=parameters, timeout=TIMEOUT_S)
-        assert response.status_code == 200, f"{parameters}: {response.text}"
-        return response.json()["data"]
+        super().__init__(folder, cluster, config, "250ms")
 
     def query(self, expression):
         for variable, value in VARIABLES.items():
             expression = expression.replace(variable, value)
         return self.get("query", query=expression)["result"]
-
-    def close(self):
-        self.stop()
 
 
 @pytest.fixture(scope="module")
@@ -100,7 +82,7 @@ def cluster(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def prometheus(cluster, tmp_path_factory):
-    prometheus = Prometheus(tmp_path_factory.mktemp("prometheus"), cluster)
+    prometheus = GuidesPrometheus(tmp_path_factory.mktemp("prometheus"), cluster)
     yield prometheus
     prometheus.close()
 

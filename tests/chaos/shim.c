@@ -5,6 +5,7 @@
 //                    files below that path fail
 // CHAOS_HANG_FILE    while this file exists, writing and flushing them waits. Content as above, except that the path
 //                    may also be the beginning of a file's name
+// CHAOS_CRAWL_FILE   the same, but each call waits only for 50 ms
 // CHAOS_KILL_FILE    while this file exists, writes to them are counted. Its content is the number of the write before
 //                    which the process is killed
 // CHAOS_CLOCK_FILE   8 bytes: how many nanoseconds the wall clock is ahead, as a native int64. The monotonic clock is
@@ -85,6 +86,7 @@ static int is_chosen(const char* control, int file, int by_prefix) {
 
 static void hang_if_told(int file) {
   while (is_chosen("CHAOS_HANG_FILE", file, 1)) usleep(10000);
+  if (is_chosen("CHAOS_CRAWL_FILE", file, 1)) usleep(50000);
 }
 
 static int flush_or_fail(int file, const char* name) {

@@ -18,6 +18,7 @@ class ShimControl:
         self.data = pathlib.Path(data).resolve()
         self.fsync_file = pathlib.Path(folder) / f"{name}.fsync-fails"
         self.hang_file = pathlib.Path(folder) / f"{name}.hangs"
+        self.crawl_file = pathlib.Path(folder) / f"{name}.crawls"
         self.kill_file = pathlib.Path(folder) / f"{name}.kill"
         self.clock_file = pathlib.Path(folder) / f"{name}.clock-offset"
         self.set_clock_offset_s(0)
@@ -25,7 +26,8 @@ class ShimControl:
     def environment(self):
         return {"LD_PRELOAD": str(self.library), "CHAOS_DATA_DIR": str(self.data),
                 "CHAOS_FSYNC_FILE": str(self.fsync_file), "CHAOS_HANG_FILE": str(self.hang_file),
-                "CHAOS_KILL_FILE": str(self.kill_file), "CHAOS_CLOCK_FILE": str(self.clock_file)}
+                "CHAOS_KILL_FILE": str(self.kill_file), "CHAOS_CLOCK_FILE": str(self.clock_file),
+                "CHAOS_CRAWL_FILE": str(self.crawl_file)}
 
     def fail_fsync(self, below=""):
         """From now on; only for files below that path, if one is given."""
@@ -38,8 +40,14 @@ class ShimControl:
         """Writing and flushing waits from now on; only for files whose path begins so, if a prefix is given."""
         self.hang_file.write_text(str(prefix), encoding="utf-8")
 
+    def crawl(self, prefix=""):
+        """As hang(), but each call only takes 50 ms longer."""
+        self.crawl_file.write_text(str(prefix), encoding="utf-8")
+
     def heal_hang(self):
+        """Also ends a crawl."""
         self.hang_file.unlink(missing_ok=True)
+        self.crawl_file.unlink(missing_ok=True)
 
     def kill_before_write(self, number):
         """Counts from 1. The process must not write during this call."""

@@ -9,6 +9,7 @@ from collections.abc import Callable
 
 from volumes import Host, descendants_of
 
+from chaos.shim import ShimControl
 from chaos_faults import send_signal
 
 # A report and a request for changes fit into one such packet.
@@ -45,9 +46,9 @@ class LastingFault:
 
 
 @contextlib.contextmanager
-def hanging(*machines):
+def hanging(*machines, how=ShimControl.hang):
     for each in machines:
-        each.shim.hang(each.cache if isinstance(each, Host) else "")
+        how(each.shim, each.cache if isinstance(each, Host) else "")
     try:
         yield
     finally:
@@ -78,6 +79,25 @@ def stalling(*machines):
             is_over.wait(STALL_S)
         is_over.wait(BETWEEN_STALLS_S)
     return repeated(stall)
+
+
+def crawling(*machines):
+    return hanging(*machines, how=ShimControl.crawl)
+
+
+@contextlib.contextmanager
+def full(*nodes):
+    """Also takes the reserve that a node then gives up."""
+    def fill(is_over):
+        for node in nodes:
+            node.volume.fill()
+        is_over.wait(0.1)
+    try:
+        with repeated(fill):
+            yield
+    finally:
+        for node in nodes:
+            node.volume.free()
 
 
 @contextlib.contextmanager
@@ -139,8 +159,13 @@ FAULTS = {fault.name: fault for fault in [
                  spacing_s=60),
     LastingFault("application hangs", hanging_application, back_within_s=60),
     LastingFault("disks of leader and owner stall", lambda s: stalling(s.leader, s.owner), keeps_process=True),
+    LastingFault("leader's disk crawls", lambda s: crawling(s.leader), keeps_process=True),
+    LastingFault("both caches crawl", lambda s: crawling(s.owner, s.standby), keeps_process=True),
+    LastingFault("leader's disk is full", lambda s: full(s.leader), keeps_process=True),
+    LastingFault("follower's disk is full", lambda s: full(s.followers[0]), keeps_process=True),
     LastingFault("owner's link is slow", slow_link, keeps_process=True),
     LastingFault("all nodes' disks hang", lambda s: hanging(*s.nodes), None, keeps_process=True),
+    LastingFault("all nodes' disks are full", lambda s: full(*s.nodes), None, keeps_process=True),
     LastingFault("both caches hang", lambda s: hanging(s.owner, s.standby), None),
     LastingFault("application crashes everywhere", crashing_everywhere, None),
 ]}

@@ -1,9 +1,10 @@
-"""Runs the application of `./dev chaos-volume` under one lasting fault after another: disks that hang, links that
-fail in part, and an application that hangs or crashes. Checks that the service comes back, that the status tells the
-truth, and that nothing is lost. It requires root."""
+"""Runs the application of `./dev chaos-volume` under one lasting fault after another: disks that hang, crawl or fill,
+links that fail in part, and an application that hangs or crashes. Checks that the service comes back, that the status
+and the alerts tell the truth, and that nothing is lost. It requires root."""
 
 import argparse
 import contextlib
+import dataclasses
 import os
 import pathlib
 import random
@@ -15,6 +16,7 @@ import time
 from volumes import BINARY, PATIENCE_S, Host, environment, urls_of
 
 from chaos.shim import ShimControl, compile_shim
+from chaos.volumes import SmallDisk
 from chaos_run import make_cluster, print_summary
 from lasting_faults import FAULTS, Scene, repeated
 from service_checker import MAX_UNNAMED_S, Observation, StatusSample, find_service_violations
@@ -22,6 +24,7 @@ from volume_chaos import RATE, SYNC_MODES
 from volume_chaos_phase import VolumePhase
 
 from tests.harness import commands
+from tests.harness.prometheus import Prometheus
 
 # Longer than any watch waits, so a fault that has done no harm by then does none.
 MIN_FAULT_S = 15
@@ -30,11 +33,14 @@ HOPELESS_FAULT_S = MAX_UNNAMED_S + 30
 SERVED_FOR_S, STATUS_PAUSE_S = 2, 1
 # An application that keeps failing is paused for up to a minute, and then has to work for one.
 RECOVERY_S = PATIENCE_S + 120
+DISK_MIB = 1024
+# The first is always true on such small disks, and the second for five minutes after an earlier fault.
+IGNORED_ALERTS = {"QuorateDiskAlmostFull", "QuorateServerErrors"}
 
 
 class ServicePhase(VolumePhase):
-    def __init__(self, cluster, folder, rng, sync, has_health):
-        shims = {}
+    def __init__(self, cluster, prometheus, folder, rng, sync, has_health):
+        self.prometheus, shims = prometheus, {}
 
         def options_of(name):
             shims[name] = ShimControl(compile_shim(), folder, name, folder)
@@ -50,6 +56,9 @@ class ServicePhase(VolumePhase):
         done = commands.run(BINARY, "status", status=None, env=environment(QUORATE_URL=urls_of(self.cluster)))
         return StatusSample(began_s, time.monotonic(), done.returncode, done.stdout + done.stderr)
 
+    def true_alerts(self):
+        return self.prometheus.true_alerts() - IGNORED_ALERTS
+
     def responses_since(self, began_s):
         return [each for each in self.requests() if each.life and each.answered_ns / 1e9 > began_s]
 
@@ -58,7 +67,7 @@ class ServicePhase(VolumePhase):
         def is_healthy():
             metrics = self.cluster.wait_leader("n1").request("GET", "/metrics").text
             return (f'failures{{volume="{self.folder.name}"}} 0\n' in metrics and self.ask_status().code == 0
-                    and any(map(Host.is_standby, self.hosts)))
+                    and any(map(Host.is_standby, self.hosts)) and not self.true_alerts())
         self.wait_progress()
         has_recovered = self.supervise_until(lambda: is_healthy() or time.sleep(STATUS_PAUSE_S), RECOVERY_S)
         assert has_recovered, self.ask_status().text
@@ -72,7 +81,8 @@ class ServicePhase(VolumePhase):
         lives = self.count_writers()
 
         def sample(is_over):
-            samples.append(self.ask_status())
+            status = self.ask_status()
+            samples.append(dataclasses.replace(status, alerts=self.true_alerts()))
             is_over.wait(STATUS_PAUSE_S)
 
         def is_back():
@@ -97,15 +107,23 @@ class ServicePhase(VolumePhase):
 def run(folder, faults, seed, sync="commit", has_health=True):
     """Prints a line for each fault. Returns what the users saw, by kind, and the violations."""
     violations, cluster = [], make_cluster(folder)
-    for node in cluster:
-        node.shim = ShimControl(compile_shim(), folder, node.name, node.volume.path)
-    with contextlib.closing(cluster), contextlib.closing(
-            ServicePhase(cluster.start(), folder / "service", random.Random(seed), sync, has_health)) as phase:
+    with contextlib.ExitStack() as stack:
+        def own(closable):
+            return stack.enter_context(contextlib.closing(closable))
+        own(cluster)
+        for node in cluster:
+            node.volume = SmallDisk(node.volume.path, DISK_MIB)
+            node.shim = ShimControl(compile_shim(), folder, node.name, node.volume.path)
+        (folder / "prometheus").mkdir()
+        config = {"rule_files": ["alerts.yml"], "scrape_configs": [{"job_name": "quorate"}]}
+        prometheus = own(Prometheus(folder / "prometheus", cluster.start(), config, "5s"))
+        phase = own(ServicePhase(cluster, prometheus, folder / "service", random.Random(seed), sync, has_health))
         for fault in faults:
             seen = phase.endure(fault)
             print(f"{fault.name}: no service for {seen.longest_gap_s():.1f} of {seen.lasted_s:.0f} s; "
                   f"{'same' if seen.has_same_process else 'new'} process; "
-                  f"status: {', '.join(seen.causes()) or 'passed'}", flush=True)
+                  f"status: {', '.join(seen.causes()) or 'passed'}; alerts: {', '.join(seen.alerts()) or 'none'}",
+                  flush=True)
             violations += find_service_violations(fault, seen)
         phase.end()
         return phase.counts, violations + phase.check()

@@ -1,7 +1,8 @@
 """Checks the two rules of the service, by what clients and `quorate status` saw during one fault:
 
 1. If a healthy majority and a healthy host exist, the service comes back by itself.
-2. If the service is down, or one more fault would stop it, the status says so, and names the cause.
+2. If the service is down, or one more fault would stop it, the status says so, and names the cause. While it is
+   down, the condition of a critical alert is true.
 """
 
 import dataclasses
@@ -19,6 +20,8 @@ class StatusSample:
     ended_s: float
     code: int
     text: str
+    # The critical alerts whose condition is true.
+    alerts: frozenset = frozenset()
 
     def causes(self):
         return {"".join(groups) for groups in CAUSE.findall(self.text)} if self.code else set()
@@ -41,6 +44,9 @@ class Observation:
     def causes(self):
         return sorted({cause for sample in self.samples for cause in sample.causes()})
 
+    def alerts(self):
+        return sorted({alert for sample in self.samples for alert in sample.alerts})
+
 
 def find_service_violations(fault, seen):
     violations = []
@@ -49,9 +55,11 @@ def find_service_violations(fault, seen):
     if fault.keeps_process and not seen.has_same_process:
         violations.append("the application was started again without need")
     for begin, end in seen.gaps():
+        late = [each for each in seen.samples if begin + MAX_UNNAMED_S <= each.began_s and each.ended_s <= end]
         violations += [f"the status named no cause after {each.ended_s - begin:.0f} s without service"
-                       for each in seen.samples
-                       if begin + MAX_UNNAMED_S <= each.began_s and each.ended_s <= end and not each.causes()][:1]
+                       for each in late if not each.causes()][:1]
+        violations += [f"no alert's condition was true after {each.ended_s - begin:.0f} s without service"
+                       for each in late if not each.alerts][:1]
     if fault.named and not any(each.code and fault.named in each.text for each in seen.samples):
         violations.append(f"the status has not said '{fault.named}'")
     return [f"{fault.name}: {violation}" for violation in violations]
