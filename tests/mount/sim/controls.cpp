@@ -49,7 +49,7 @@ constexpr auto kControls = std::to_array<Control>({
      [](const Plan& plan) { return plan.has_owners() && plan.ends_with_restore; }},
     {MountRule::check_owner, "check_owner", 1,
      [](const Plan& plan) { return plan.has_owners() && plan.hosts.size() > 2 && is_busy(plan); }},
-    {MountRule::commit_once, "commit_once", 887,
+    {MountRule::commit_once, "commit_once", 1305,
      [](const Plan& plan) {
        return plan.habits.expects_no_error && is_busy_under(plan, "lost responses");
      }},
@@ -62,9 +62,9 @@ constexpr auto kControls = std::to_array<Control>({
      }},
     {MountRule::check_published, "check_published", 4,
      [](const Plan& plan) { return plan.habits.unnoticed_commits != 0 && is_busy(plan); }},
-    {MountRule::hold_commit, "hold_commit", 3387,
+    {MountRule::hold_commit, "hold_commit", 12737,
      [](const Plan& plan) { return is_overtaken_under(plan, "paused mount"); }},
-    {MountRule::settle_first, "settle_first", 17457,
+    {MountRule::settle_first, "settle_first", 134737,
      [](const Plan& plan) {
        return !plan.has_owners() && plan.has_one_writer() && !plan.has_sql_client &&
               plan.habits.transfers < 100 && plan.habits.longest_pause_us < 100'000 &&
@@ -79,13 +79,13 @@ constexpr auto kControls = std::to_array<Control>({
     {MountRule::distrust_dead_writer, "distrust_dead_writer", 31834,
      [](const Plan& plan) { return is_busy_under(plan, "killed application"); }},
     {MountRule::follow_last_commit, "follow_last_commit", 12734, leaves_commits_unpublished},
-    {MountRule::restart_when_checkpointed, "restart_when_checkpointed", 2955,
+    {MountRule::restart_when_checkpointed, "restart_when_checkpointed", 12734,
      leaves_commits_unpublished},
-    {MountRule::only_writer_writes, "only_writer_writes", 12734,
+    {MountRule::only_writer_writes, "only_writer_writes", 34207,
      [](const Plan& plan) {
        return is_busy(plan) && plan.habits.lost_locks != 0 && has_only(plan, "rough network");
      }},
-    {MountRule::only_accepted_pages, "only_accepted_pages", 1328,
+    {MountRule::only_accepted_pages, "only_accepted_pages", 2641,
      [](const Plan& plan) { return is_busy_under(plan, "stray write"); }},
     {MountRule::check_cached_pages, "check_cached_pages", 1931,
      [](const Plan& plan) { return is_busy_under(plan, "damaged cache"); }},
@@ -95,7 +95,7 @@ constexpr auto kControls = std::to_array<Control>({
      [](const Plan& plan) {
        return is_linearizable(plan) && competes_under(plan, "rough network");
      }},
-    {MountRule::read_what_is_published, "read_what_is_published", 628277,
+    {MountRule::read_what_is_published, "read_what_is_published", 971006,
      [](const Plan& plan) {
        return is_linearizable(plan) && is_overtaken_under(plan, "paused application");
      }},
