@@ -57,7 +57,9 @@ void World::check_safe_to_stop(Host& stopped, const Host& entrance) {
   if (!safe_to_stop(status_at(entrance), {.degrades = degrades_}, {stopped.config.id}).is_ok())
     return;
   crash(stopped, false);
-  if (!is_served_through(entrance))
+  // The promise is that the others elect a leader. The entrance may have no link to that one.
+  run_until_true([this] { return leader() != nullptr; }, kBackWithinUs);
+  if (leader() == nullptr || !is_served_through(*leader()))
     throw Violation(stopped.config.id + " was not safe to stop: " + state_of_hosts());
   start(stopped);
 }
