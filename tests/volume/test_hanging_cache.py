@@ -1,4 +1,4 @@
-"""The disk of the owner's cache neither fails nor works."""
+"""The disk of the owner's cache neither fails nor works, or crawls."""
 
 import os
 import signal
@@ -20,6 +20,15 @@ while True:
     print("committed")
     if number == signal.SIGTERM:
         break
+""")
+# As a checkpoint of small pages does, it writes without a pause, and waits for no commit.
+SMALL_WRITER = python_command("""
+import time
+print(f"running as {os.getpid()}.")
+file = os.open("file", os.O_WRONLY | os.O_CREAT)
+while True:
+    os.pwrite(file, os.urandom(1024), 0)
+    time.sleep(0.001)
 """)
 # Longer than a host lets a stall last, and than its lease after that.
 LONG_STALL_MS = 11_000
@@ -66,4 +75,19 @@ def test_without_a_standby_the_lag_shows_it_and_the_same_process_continues(clust
     assert wait_until(lambda: stalled in quorate(cluster, "volume", "list").stdout, PATIENCE_S, 0.5)
     heal()
     owner.wait_for(lambda: owner.log().count("committed") == 2 and lag_ms() == 0)
+    assert is_alive(command) and "makes no progress" not in owner.log()
+
+
+def test_the_status_names_a_crawling_cache_and_the_same_process_continues(cluster, name, host, standby, tmp_path):
+    shim = ShimControl(compile_shim(), tmp_path, "owner", tmp_path)
+    owner = host(command=SMALL_WRITER, **shim.environment())
+    command = wait_command(owner)
+    standby()
+
+    def is_named():
+        return f"{name} is down (owner_stalled)" in quorate(cluster, "volume", "list").stdout
+    shim.crawl(owner.cache)
+    assert wait_until(is_named, PATIENCE_S, 0.5)
+    shim.heal_hang()
+    assert wait_until(lambda: not is_named(), PATIENCE_S, 0.5)
     assert is_alive(command) and "makes no progress" not in owner.log()

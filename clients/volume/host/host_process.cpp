@@ -157,7 +157,10 @@ class HostProcess {
     }
     report.is_cache_full = space_->is_full();
     mount::Millis lag = is_owner ? watch_->stalled_for() : standby_->lag();
-    if (has_ownership_) lag = std::max(lag, ownership_->waiting_for());
+    if (has_ownership_) {
+      lag = std::max(
+          {lag, ownership_->waiting_for(), cache_.pace->crawling_for(mount::Clock::now())});
+    }
     report.lag_ms = static_cast<std::uint32_t>(std::min(lag, kMaxLag).count());
     return report;
   }

@@ -21,6 +21,7 @@ class CacheFiles {
   explicit CacheFiles(VolumeCache cache) : cache_(std::move(cache)), directory_(cache_.files()) {}
 
   const std::filesystem::path& directory() const { return directory_; }
+  CachePace& pace() const { return *cache_.pace; }
   std::filesystem::path path_of(InodeId inode) const { return directory_ / std::to_string(inode); }
 
   // Creates a missing file. The result lasts until the next call. If it is null, errno says why.

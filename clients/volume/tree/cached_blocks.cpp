@@ -92,8 +92,10 @@ OrObstacle<std::size_t> CachedBlocks::write(InodeId inode, std::uint64_t offset,
     copy = {.place = place, .bytes = std::move(*former)};
   }
   const File* const file = files_.open(inode);
+  const SteadyTime began = SteadyTime::clock::now();
   const std::size_t written = file == nullptr ? 0 : write_while_possible(*file, offset, bytes);
   if (written == 0) return cache_obstacle(inode);
+  files_.pace().note_write(written, SteadyTime::clock::now() - began);
   for (std::size_t done = 0; done < written;) {
     RecentBlocks::Copy& copy = recent_.slot_of({inode, block_of_offset(offset + done)});
     const std::size_t at = (offset + done) % kBlockBytes;

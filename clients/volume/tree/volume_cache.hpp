@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <memory>
 
+#include "clients/volume/tree/cache_pace.hpp"
 #include "core/util/error.hpp"
 
 namespace quorate::volume {
@@ -20,6 +21,7 @@ struct VolumeCache {
 
   std::filesystem::path path;
   std::shared_ptr<void> lock;
+  std::shared_ptr<CachePace> pace = std::make_shared<CachePace>();
 };
 
 }  // namespace quorate::volume
