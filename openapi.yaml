@@ -8450,6 +8450,14 @@ components:
         is_cache_full:
           type: boolean
           description: The disk of the host's cache is full.
+        address:
+          type: string
+          maxLength: 255
+          description: The floating address that the host has while it owns its volume.
+        problem:
+          type: string
+          maxLength: 600
+          description: What is wrong with an owner's application, or why a standby could not run it. It has no control characters.
     MountReceipt:
       type: object
       description: The response to a mount's report.
@@ -8535,6 +8543,12 @@ components:
           allOf:
             - $ref: '#/components/schemas/VolumeApplication'
           description: Absent for a standby, a host without a command, and one of an earlier release.
+        address:
+          type: string
+          description: The floating address that it has while it is the owner. Absent if it has none.
+        problem:
+          type: string
+          description: What is wrong with an owner's application, or why a standby could not run it. Absent if nothing is.
     VolumeApplication:
       type: object
       description: The command of a volume's owner.

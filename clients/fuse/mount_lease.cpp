@@ -10,6 +10,7 @@
 #include "clients/fuse/lease_clock.hpp"
 #include "common/json/application_json.hpp"
 #include "core/cluster/database_info.hpp"
+#include "core/text/utf8.hpp"
 #include "core/util/random_number.hpp"
 
 namespace quorate::mount {
@@ -29,9 +30,26 @@ bool is_of_leader(const std::string& response) {
   return json.is_object() && json.value("is_leader", JsonTree()) == true;
 }
 
+// It may quote another program's output, and a report that the leader refuses would end the lease.
+std::string reportable(std::string_view problem) {
+  std::string line;
+  while (!problem.empty()) {
+    const std::size_t length = utf8_sequence_length(problem);
+    const auto first = static_cast<unsigned char>(problem.front());
+    const std::string_view character =
+        length == 0 || first < ' ' || first == '\x7f' ? " " : problem.substr(0, length);
+    if (line.size() + character.size() > kMaxProblemBytes) break;
+    line += character;
+    problem.remove_prefix(std::max<std::size_t>(length, 1));
+  }
+  return line;
+}
+
 void add_health(JsonTree& body, const MountReport& report) {
   if (report.is_cache_full) body["is_cache_full"] = true;
   add_application(body, report.application);
+  if (!report.address.empty()) body["address"] = report.address;
+  if (!report.problem.empty()) body["problem"] = reportable(report.problem);
 }
 
 }  // namespace

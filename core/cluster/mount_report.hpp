@@ -20,6 +20,8 @@ inline constexpr std::uint32_t kLongestLeaseMs = 60'000;
 // A standby with less lag can take over at once.
 inline constexpr std::uint32_t kMaxSuccessorLagMs = 3'000;
 
+inline constexpr std::size_t kMaxProblemBytes = 600;
+
 struct MountReport {
   MountId id = 0;
   // Set by the server. Empty if nobody has to log in.
@@ -45,6 +47,10 @@ struct MountReport {
   bool is_cache_full = false;
   // Set by the leader: a move has chosen this standby.
   bool is_successor = false;
+  // The floating address that it has while it owns the volume, or empty.
+  std::string address = {};
+  // What is wrong with an owner's application, or why a standby could not run it. Usually empty.
+  std::string problem = {};
 
   // Such a report stays listed for a minute, since its host is often just started again.
   bool is_of_failed_host() const { return is_leaving && application.failures != 0; }

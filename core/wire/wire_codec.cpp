@@ -218,7 +218,8 @@ void fields(auto& visit, Like<MountReport> auto& m) {
   visit(m.id, m.user, m.host, m.directory, m.mode, m.databases, m.lag_ms, m.locks, m.is_leaving,
         m.silent_ms);
   if (visit.version() >= kVersionOfVolumes) visit(m.volume);
-  if (visit.version() >= kVersionOfHealth) visit(m.application, m.is_cache_full, m.is_successor);
+  if (visit.version() >= kVersionOfHealth)
+    visit(m.application, m.is_cache_full, m.is_successor, m.address, m.problem);
 }
 void fields(auto& visit, Like<MountsCall> auto& m) {
   visit(m.report, m.id);

@@ -67,12 +67,14 @@ Result<MountId> parse_mount_id(std::string_view text, std::string_view what) {
               std::string(what) + " must be 16 hexadecimal digits, and not 0.");
 }
 
-Result<std::string> expect_label(const JsonPointer& place, JsonValue& value) {
-  constexpr std::size_t kMostBytes = 255;
+Result<std::string> expect_label(const JsonPointer& place, JsonValue& value,
+                                 std::size_t max_bytes) {
   Result<std::string> text = expect_string(place, value);
   const auto is_control = [](unsigned char c) { return c < ' ' || c == '\x7f'; };
-  if (text && (text->size() > kMostBytes || std::ranges::any_of(*text, is_control)))
-    return malformed(place, "must have at most 255 bytes, and no control characters.");
+  if (text && (text->size() > max_bytes || std::ranges::any_of(*text, is_control))) {
+    return malformed(place, "must have at most " + std::to_string(max_bytes) +
+                                " bytes, and no control characters.");
+  }
   return text;
 }
 

@@ -101,10 +101,14 @@ Result<MountReport> decode_mount_report(const HttpRequest& request) {
       store(expect_application(place, value), report.application, error);
     } else if (name == "is_cache_full") {
       store(expect_boolean(place, value), report.is_cache_full, error);
+    } else if (name == "address") {
+      store(expect_label(place, value), report.address, error);
+    } else if (name == "problem") {
+      store(expect_label(place, value, kMaxProblemBytes), report.problem, error);
     } else {
       return unknown_field(root, name,
                            "host, directory, mode, databases, lag_ms, locks, leaving, volume, "
-                           "application, is_cache_full");
+                           "application, is_cache_full, address, problem");
     }
   }
   if (error) return fail(std::move(*error));

@@ -22,14 +22,22 @@ const MountReport* most_failed_host(const VolumeStatus& status) {
   return worst != nullptr && worst->application.failures != 0 ? worst : nullptr;
 }
 
+std::string with_problem(std::string detail, const MountReport& host) {
+  return host.problem.empty() ? std::move(detail) : detail + " " + host.problem;
+}
+
 Verdict failure_on(const MountReport& host, bool runs_again) {
   const ApplicationReport& application = host.application;
-  std::string detail =
-      "Its command has exited with " + std::to_string(application.exit_code) + " on " + host.host;
+  // A host that gives a cause may have failed in another way, and before any exit.
+  std::string detail = host.problem.empty()
+                           ? "Its command has exited with " + std::to_string(application.exit_code)
+                           : "Its application has stopped";
+  detail += " on " + host.host;
   if (application.failures > 1)
     detail += ", and has failed " + std::to_string(application.failures) + " times in a row";
   return {.reason = HealthReason::application_failing,
-          .detail = detail + (runs_again ? ". It runs now, but not for a minute yet." : ".")};
+          .detail = with_problem(
+              detail + (runs_again ? ". It runs now, but not for a minute yet." : "."), host)};
 }
 
 Verdict judge_running_owner(const MountReport& owner) {
@@ -39,13 +47,18 @@ Verdict judge_running_owner(const MountReport& owner) {
                       std::to_string(owner.lag_ms / 1'000) + " s."};
   }
   if (owner.application.state == ApplicationReport::State::starting) {
-    return {.reason = HealthReason::application_starting,
-            .detail = "Its application is still starting on " + owner.host + "."};
+    return {
+        .reason = HealthReason::application_starting,
+        .detail = with_problem("Its application is still starting on " + owner.host + ".", owner)};
   }
   if (owner.application.state == ApplicationReport::State::unhealthy) {
     return {.reason = HealthReason::application_unhealthy,
-            .detail = "Its application fails its health checks on " + owner.host + "."};
+            .detail = with_problem("Its application fails its health checks on " + owner.host + ".",
+                                   owner)};
   }
+  // Without a cause, the command has ended as it should, and its host is leaving.
+  if (owner.application.state == ApplicationReport::State::exited && !owner.problem.empty())
+    return failure_on(owner, false);
   return {};
 }
 
@@ -78,6 +91,15 @@ std::vector<std::string> volume_warnings(const VolumeStatus& status) {
     warnings.emplace_back("It has no standby.");
   for (const std::string& host : hosts_with_full_cache(status))
     warnings.push_back("The disk of its cache on " + host + " is full.");
+  // Otherwise, the verdict has it.
+  if (has_running_owner(status) && !status.owner->problem.empty() &&
+      !judge_volume(status).detail.contains(status.owner->problem))
+    warnings.push_back(
+        with_problem("Its owner on " + status.owner->host + " reports:", *status.owner));
+  for (const MountReport& host : status.standbys) {
+    if (!host.problem.empty() && !is_silent(host))
+      warnings.push_back(with_problem("Its standby on " + host.host + " is not ready.", host));
+  }
   return warnings;
 }
 

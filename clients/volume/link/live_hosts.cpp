@@ -13,7 +13,9 @@ std::optional<LiveHost> live_host_in(const JsonTree& host) {
   return LiveHost{.id = host.value("id", ""),
                   .host = host.value("host", ""),
                   .directory = host.value("directory", ""),
-                  .lag_ms = host.value("lag_ms", std::int64_t{0})};
+                  .lag_ms = host.value("lag_ms", std::int64_t{0}),
+                  .address = host.value("address", ""),
+                  .problem = host.value("problem", "")};
 }
 
 // Returns an empty object if the attempt fails.
@@ -46,8 +48,7 @@ std::optional<bool> has_successor(const ClusterClient& cluster, const VolumeAddr
   if (described.empty()) return std::nullopt;
   const LiveHosts hosts = live_hosts_in(described);
   return hosts.owner_id == database_id_text(mount) &&
-         std::ranges::any_of(hosts.standbys,
-                             [](const LiveHost& host) { return host.lag_ms < kMaxSuccessorLagMs; });
+         std::ranges::any_of(hosts.standbys, &LiveHost::can_take_over);
 }
 
 bool has_sound_application(const ClusterClient& cluster, const VolumeAddress& volume) {

@@ -14,6 +14,11 @@ struct LiveHost {
   std::string host;
   std::string directory;
   std::int64_t lag_ms = 0;
+  // See MountReport.
+  std::string address = {};
+  std::string problem = {};
+
+  bool can_take_over() const { return lag_ms < kMaxSuccessorLagMs && problem.empty(); }
 };
 
 struct LiveHosts {
@@ -25,7 +30,7 @@ struct LiveHosts {
 
 LiveHosts live_hosts_in(const JsonTree& volume);
 
-// Whether this mount owns the volume, and a standby with a current cache could take it over. Makes
+// Whether this mount owns the volume, and a standby is ready to take it over. Makes
 // one short attempt, and returns nullopt if that fails.
 std::optional<bool> has_successor(const ClusterClient& cluster, const VolumeAddress& volume,
                                   MountId mount);
