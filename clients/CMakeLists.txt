@@ -4,7 +4,8 @@ add_library(quorate_clients STATIC ${SOURCES})
 target_link_libraries(quorate_clients PUBLIC quorate_common quorate_config
                       PRIVATE Boost::url CLI11::CLI11 PkgConfig::FUSE PkgConfig::LIBEDIT SQLiteCpp SQLite::SQLite3)
 compile_together(quorate_clients WARM ".*" "volume"
-                 COLD "cli/(commands|migrations|status)|cpp/client_command|mount/mount_command" "volume/(cli|copy)")
+                 COLD "cli/(commands|migrations|status)|cpp/client_command|mount/mount_command" "volume/(cli|copy)"
+                      "volume/(address|compose|service)")
 precompile_headers(quorate_clients <CLI/CLI.hpp> <common/json/json_tree.hpp> <spdlog/spdlog.h>)
 # Checks the annotations of core/util/checked_mutex.hpp.
 target_compile_options(quorate_clients PRIVATE $<$<CXX_COMPILER_ID:Clang>:-Werror=thread-safety>)

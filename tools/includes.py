@@ -22,7 +22,8 @@ LAYERS = {
 # The one program has the commands of the server and of the clients.
 COMPOSITION_ROOT = ("server/main.cpp", "server/cli/")
 # Each includes only those after it.
-VOLUME_ROOMS = tuple(f"clients/volume/{room}/" for room in ("cli", "host", "copy", "kernel", "sync", "tree", "link"))
+VOLUME_ROOMS = tuple(f"clients/volume/{room}/" for room in (
+    "cli", "service", "compose", "host", "address", "copy", "kernel", "sync", "tree", "link"))
 # Rooms, each with those that it must not include. Here, a directory stands for its subdirectories too.
 CLOSED_ROOMS = {
     "server/api/": ("server/history/",),

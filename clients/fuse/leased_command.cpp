@@ -11,6 +11,7 @@
 #include <thread>
 #include <utility>
 
+#include "clients/fuse/child_program.hpp"
 #include "clients/fuse/command_keeper.hpp"
 #include "clients/fuse/exec_arguments.hpp"
 #include "clients/fuse/keeper_messages.hpp"
@@ -150,15 +151,15 @@ bool LeasedCommand::is_gone() const {
   if (!is_started()) return true;
   siginfo_t end{};
   ::waitid(P_PID, static_cast<id_t>(keeper_), &end, WEXITED | WNOHANG | WNOWAIT);
+  if (end.si_pid == 0) return false;
+  std::set<pid_t> others = running_programs();
+  others.insert(unrelated_.begin(), unrelated_.end());
   // The keeper gives up on processes that an outage holds, and this one inherits them.
-  return end.si_pid != 0 && living_descendants_of(::getpid(), unrelated_).empty();
+  return living_descendants_of(::getpid(), others).empty();
 }
 
 void LeasedCommand::reap_others() const {
-  for (siginfo_t end{}; ::waitid(P_ALL, 0, &end, WEXITED | WNOHANG | WNOWAIT) == 0; end = {}) {
-    if (end.si_pid == 0 || end.si_pid == keeper_) return;
-    ::waitpid(end.si_pid, nullptr, WNOHANG);
-  }
+  reap_other_children(keeper_);
 }
 
 std::unexpected<Error> LeasedCommand::cannot_run(int error) const {

@@ -65,8 +65,7 @@ class LeasedCommand {
   void wait(std::chrono::milliseconds limit);
   // After kill(): whether that wait would return at once.
   bool is_gone() const;
-  // Reaps all other children of this process that have ended, as the first process of a container
-  // must.
+  // See reap_other_children().
   void reap_others() const;
 
  private:

@@ -92,6 +92,27 @@ void add_sync_options(CLI::App& command, RunFlags& flags) {
       ->allow_extra_args(false);
 }
 
+void add_address_options(CLI::App& command, volume::HostOptions& host) {
+  const auto address_problem = [](const std::string& text) {
+    return volume::IpAddress::parse(text) ? "" : "must be an IP address without a prefix length";
+  };
+  command
+      .add_option_function<std::string>(
+          "--floating-ip",
+          [&host](const std::string& text) {
+            host.floating_address = volume::IpAddress::parse(text);
+          },
+          "While this host is the owner, it has this further address. It must be a free one in "
+          "the local network of all hosts. Requires root.")
+      ->type_name("ADDRESS")
+      ->check(address_problem);
+  command
+      .add_option("--on-takeover", host.takeover_program,
+                  "Whenever this host becomes the owner, run this program until it succeeds, as "
+                  "for moving a cloud's address. Its argument is the volume's name.")
+      ->type_name("PROGRAM");
+}
+
 }  // namespace
 
 void add_run_command(CLI::App& app, std::function<int()>& chosen) {
@@ -120,6 +141,7 @@ void add_run_command(CLI::App& app, std::function<int()>& chosen) {
                    "aside. If DIR is empty, wait until the volume exists.");
   volume::add_supervision_options(command, *program, flags->host.supervision);
   add_sync_options(command, *flags);
+  add_address_options(command, flags->host);
   command
       .add_option("--lease-ms", flags->lease_ms,
                   "A standby takes over after this much silence. An owner that cannot reach the "

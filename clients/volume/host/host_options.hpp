@@ -3,6 +3,7 @@
 
 #include <filesystem>
 
+#include "clients/volume/address/ip_address.hpp"
 #include "clients/volume/host/response_relay.hpp"
 #include "clients/volume/host/supervised_command.hpp"
 
@@ -22,6 +23,9 @@ struct HostOptions {
   // Empty to mount only.
   std::vector<std::string> command = {};
   Supervision supervision = {};
+  std::optional<IpAddress> floating_address = {};
+  // Empty for none.
+  std::string takeover_program = {};
   // Set if the working directory is in the volume, so that the command must enter it again.
   std::filesystem::path working_directory = {};
   // See StandbyOptions.

@@ -30,7 +30,7 @@ Result<void> prepare_host(ApiClient& server, HostOptions& options) {
   const std::filesystem::path working = std::filesystem::current_path(ignored);
   if (!is_restarted_host() && std::ranges::mismatch(*directory, working).in1 == directory->end())
     options.working_directory = working;
-  if (auto found = check_program(options); !found) return found;
+  if (auto found = check_programs(options); !found) return found;
   if (auto valid = check_local_patterns(options); !valid) return valid;
   if (!options.imports) {
     if (auto empty = check_hides_no_files(*directory); !empty) return empty;
@@ -121,6 +121,7 @@ class HostProcess {
                                     return check_hides_no_files(options_.directory);
                                   }};
     const VolumeOpening opening(options_, cluster_, application_);
+    if (auto free = opening.check_address(); !free) return free;
     if (options_.imports) {
       if (auto imported = opening.import_files(server_); !imported) return imported;
     }
@@ -148,10 +149,12 @@ class HostProcess {
     report.volume = link_->address().id;
     const bool is_owner = is_owner_;
     if (!is_owner) report.mode = "standby";
-    if (is_owner && !options_.command.empty()) {
+    if (options_.floating_address) report.address = options_.floating_address->text();
+    report.problem = application_.problem();
+    if (is_owner) {
       report.application = application_.report();
       // Such as a port that is taken. The host's exit code stands in for the command's.
-      if (has_failed_ && report.application.failures == 0)
+      if (has_failed_ && !options_.command.empty() && report.application.failures == 0)
         report.application = {
             .state = ApplicationReport::State::exited, .exit_code = EXIT_FAILURE, .failures = 1};
     }

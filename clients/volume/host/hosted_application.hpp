@@ -54,7 +54,7 @@ class HostedApplication {
   // The command is gone, its changes are committed, and the permit is valid. What it has sent may
   // still be delivered after close().
   virtual void keep_responses() {}
-  // After kill(): closes the ports. May be called without start().
+  // After kill(): closes the ports, and gives up the address. May be called without start().
   virtual void close() = 0;
   // After close(). Takes as long as the kernel needs to drop the files that it has cached.
   virtual void unmount() {}

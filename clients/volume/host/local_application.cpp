@@ -44,6 +44,20 @@ Result<void> inherit_access(VolumeTree& tree, const std::filesystem::path& direc
 
 }  // namespace
 
+// An application that clients cannot reach yet does not serve.
+ApplicationReport LocalApplication::report() const {
+  using State = ApplicationReport::State;
+  ApplicationReport report = options_.command.empty() ? ApplicationReport() : command_.report();
+  if ((report.state == State::running || report.state == State::none) && !problem().empty())
+    report.state = State::starting;
+  return report;
+}
+
+std::string LocalApplication::problem() const {
+  const std::string problem = address_.problem();
+  return problem.empty() ? takeover_program_.problem() : problem;
+}
+
 bool LocalApplication::poll_stop_request() {
   rounds_.beat();
   command_.process().reap_others();
@@ -70,6 +84,10 @@ Result<void> LocalApplication::start(VolumeTree& tree, Shipper& shipper, Respons
                                      std::function<std::chrono::milliseconds()> time_left) {
   if (auto empty = check_hides_no_files(options_.directory); !empty) return empty;
   if (auto inherited = inherit_access(tree, options_.directory); !inherited) return inherited;
+  const auto lease_left = [time_left] { return time_left() - child::kFreezeTime; };
+  if (options_.floating_address) {
+    if (auto added = address_.start(*options_.floating_address, lease_left); !added) return added;
+  }
   if (!options_.relay.ports.empty()) {
     Result<std::unique_ptr<ResponseRelay>> relay = start_relay(options_.relay, gate);
     if (!relay) return fail(relay);
@@ -82,8 +100,9 @@ Result<void> LocalApplication::start(VolumeTree& tree, Shipper& shipper, Respons
   if (auto started = helper_.start(options_.directory); !started) return started;
   mappings_.emplace(*calls_, helper_);
   announce("Mounted on " + options_.directory.string());
+  if (!options_.takeover_program.empty())
+    takeover_program_.start(options_.takeover_program, options_.name, lease_left);
   if (options_.command.empty()) return {};
-  const auto lease_left = [time_left] { return time_left() - child::kFreezeTime; };
   const auto can_work = [lease_left, &shipper] {
     return shipper.wait_for(shipper.request_commit(), kPromptCommitTime) &&
            lease_left().count() > 0;
@@ -149,6 +168,8 @@ void LocalApplication::deliver_responses() {
 }
 
 void LocalApplication::close() {
+  takeover_program_.stop();
+  address_.stop();
   if (!keeps_responses_) {
     const MutexLock lock(relay_mutex_);
     relay_.reset();

@@ -1,9 +1,11 @@
-// The HostedApplication of a real machine: a FUSE mount, a command under its keeper, the relay, and
-// reports to systemd.
+// The HostedApplication of a real machine: a FUSE mount, a command under its keeper, the relay, the
+// address that clients use, and reports to systemd.
 //
 // Threads: the main thread. It lives as long as the process.
 #pragma once
 
+#include "clients/volume/address/floating_address.hpp"
+#include "clients/volume/address/takeover_program.hpp"
 #include "clients/volume/host/host_options.hpp"
 #include "clients/volume/host/hosted_application.hpp"
 #include "clients/volume/kernel/mapping_writer.hpp"
@@ -22,8 +24,9 @@ class LocalApplication final : public HostedApplication {
 
   // It gets a beat from each poll_stop_request().
   StallWatch& rounds() { return rounds_; }
-  // Any thread may call it.
-  ApplicationReport report() const { return command_.report(); }
+  // Any thread may call these. See MountReport.
+  ApplicationReport report() const;
+  std::string problem() const;
 
   bool poll_stop_request() override;
   void announce(const std::string& status) override;
@@ -63,6 +66,8 @@ class LocalApplication final : public HostedApplication {
   VolumeMount mount_;
   FileHelper helper_;
   std::optional<MappingWriter> mappings_;
+  FloatingAddress address_;
+  TakeoverProgram takeover_program_;
   Mutex relay_mutex_;
   std::unique_ptr<ResponseRelay> relay_ GUARDED_BY(relay_mutex_);
   std::string status_ = "Starting.";

@@ -45,18 +45,24 @@ std::vector<std::filesystem::path> places_of_program(const std::string& program)
   return places;
 }
 
-}  // namespace
-
-Result<void> check_program(const HostOptions& options) {
-  if (options.command.empty()) return {};
-  for (const std::filesystem::path& place : places_of_program(options.command.front())) {
+Result<void> check_program(const std::string& program, const HostOptions& options) {
+  for (const std::filesystem::path& place : places_of_program(program)) {
     if (leads_into(options.working_directory / place, options.directory)) return {};
     std::error_code ignored;
     if (std::filesystem::is_regular_file(place, ignored) && ::access(place.c_str(), X_OK) == 0)
       return {};
   }
   return fail(ErrorCode::not_found,
-              "Cannot run " + options.command.front() + ": no executable file has that name.");
+              "Cannot run " + program + ": no executable file has that name.");
+}
+
+}  // namespace
+
+Result<void> check_programs(const HostOptions& options) {
+  if (!options.takeover_program.empty()) {
+    if (auto found = check_program(options.takeover_program, options); !found) return found;
+  }
+  return options.command.empty() ? Result<void>() : check_program(options.command.front(), options);
 }
 
 Result<void> check_local_patterns(const HostOptions& options) {

@@ -7,8 +7,8 @@
 
 namespace quorate::volume {
 
-// Error: the command's program cannot be found, and the volume cannot supply it either.
-Result<void> check_program(const HostOptions& options);
+// Error: a program cannot be found, and the volume cannot supply it either.
+Result<void> check_programs(const HostOptions& options);
 // Error: a pattern begins with the directory's own path.
 Result<void> check_local_patterns(const HostOptions& options);
 

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "clients/volume/kernel/owned_descriptor.hpp"
+#include "clients/fuse/owned_descriptor.hpp"
 #include "core/util/error.hpp"
 
 namespace quorate::volume {

@@ -5,9 +5,11 @@
 
 #include "clients/cpp/client_command.hpp"
 #include "clients/fuse/mount_point.hpp"
+#include "clients/volume/address/floating_address.hpp"
 #include "clients/volume/copy/directory_import.hpp"
 #include "clients/volume/copy/newer_files.hpp"
 #include "clients/volume/copy/originals.hpp"
+#include "clients/volume/host/host_restart.hpp"
 #include "common/secrets/small_files.hpp"
 #include "core/util/error_reason.hpp"
 
@@ -35,6 +37,14 @@ Result<void> check_hides_no_files(const std::filesystem::path& directory) {
               directory.string() +
                   " is not empty, and the volume would hide its files. Move them away. If the "
                   "volume does not exist yet, --import creates it from them.");
+}
+
+Result<void> VolumeOpening::check_address() const {
+  if (!options_.floating_address || is_restarted_host()) return {};
+  return persist([this] {
+    return check_address_is_free(*options_.floating_address, cluster_, options_.name,
+                                 options_.lease);
+  });
 }
 
 Result<void> VolumeOpening::import_files(ApiClient& server) const {

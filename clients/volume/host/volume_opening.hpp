@@ -22,6 +22,8 @@ class VolumeOpening {
                 HostedApplication& application)
       : options_(options), cluster_(cluster), application_(application) {}
 
+  // See check_address_is_free(). A host that only stands by again does not wait for that.
+  Result<void> check_address() const;
   // Does nothing if the directory has no files. The cache must not be locked.
   Result<void> import_files(ApiClient& server) const;
   // Does not create a volume that this cache has held, or one that another host is to import.

@@ -9,7 +9,7 @@
 
 #include "clients/fuse/exec_arguments.hpp"
 #include "clients/fuse/keeper_messages.hpp"
-#include "clients/volume/kernel/owned_descriptor.hpp"
+#include "clients/fuse/owned_descriptor.hpp"
 #include "core/storage/file.hpp"
 
 namespace quorate::volume {

@@ -5,7 +5,7 @@
 
 #include <utility>
 
-namespace quorate::volume {
+namespace quorate {
 
 class OwnedDescriptor {
  public:
@@ -25,4 +25,4 @@ class OwnedDescriptor {
   int number_;
 };
 
-}  // namespace quorate::volume
+}  // namespace quorate

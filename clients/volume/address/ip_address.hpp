@@ -1,0 +1,43 @@
+// An address of either family, and the local network in which this machine could have it.
+//
+// Threads: any.
+#pragma once
+
+#include <sys/socket.h>
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "core/util/error.hpp"
+
+namespace quorate::volume {
+
+struct IpAddress {
+  static std::optional<IpAddress> parse(const std::string& text);
+
+  std::size_t size() const { return family == AF_INET ? 4 : bytes.size(); }
+  std::string text() const;
+  bool operator==(const IpAddress&) const = default;
+
+  int family = AF_INET;
+  // IPv4 has the first four.
+  std::array<std::uint8_t, 16> bytes = {};
+};
+
+using MacAddress = std::array<std::uint8_t, 6>;
+
+struct LocalNetwork {
+  std::string interface;
+  int index = 0;
+  MacAddress hardware = {};
+  // The interface has the address now, as a floating one.
+  bool has_address = false;
+};
+
+// Error: precondition_failed, if it is in no Ethernet or Wi-Fi network of this machine, or if it
+// cannot float there.
+Result<LocalNetwork> find_local_network(const IpAddress& address);
+
+}  // namespace quorate::volume
