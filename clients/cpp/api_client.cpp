@@ -141,6 +141,7 @@ Result<std::shared_ptr<ClusterNodes>> ApiClient::nodes() {
   if (!urls) return fail(urls);
   url_ = urls->front();
   nodes_ = std::make_shared<ClusterNodes>(*urls, NodeAccess{.authorities = options.authorities});
+  if (options.is_of_root) nodes_->members().keep_to_given();
   if (options.keeps_members) nodes_->members().keep_in(usual_members_file(*urls), true);
   return nodes_;
 }

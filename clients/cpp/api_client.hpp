@@ -27,6 +27,8 @@ struct ClientOptions {
   std::string database = {};
   // Whether it learns the members by itself, and keeps them in the user's cache directory.
   bool keeps_members = false;
+  // The login is root's for the one node in `url`, and no other is sent a request.
+  bool is_of_root = false;
 };
 
 // Returns the text as a segment of a path, or as the value of a query parameter.

@@ -7,6 +7,7 @@
 #include <iostream>
 
 #include "clients/cpp/database_choice.hpp"
+#include "clients/cpp/login_of_root.hpp"
 #include "clients/cpp/variable_text.hpp"
 #include "common/json/base64.hpp"
 #include "core/text/line_ends.hpp"
@@ -70,9 +71,12 @@ CLI::App& add_client_command(CLI::App& parent, const std::string& name,
       ->type_name("NAME");
   command.footer(
       "Log in with --login, or with a token in the environment variable QUORATE_TOKEN.\n"
-      "QUORATE_URL and QUORATE_CA can replace --url and --ca.");
-  command.callback([&chosen, run = std::move(run), flags = std::move(flags)] {
-    chosen = [run, flags] {
+      "QUORATE_URL and QUORATE_CA can replace --url and --ca.\n"
+      "Root needs none of these on a machine whose node runs as a service.");
+  command.callback([&chosen, &command, run = std::move(run), flags = std::move(flags)] {
+    // Their variables count too.
+    const bool names_server = command.count("--url") + command.count("--ca") > 0;
+    chosen = [run, flags, names_server] {
       flags->server.options.keeps_members = true;
       if (flags->has_database) {
         ClientOptions& options = flags->server.options;
@@ -89,6 +93,8 @@ CLI::App& add_client_command(CLI::App& parent, const std::string& name,
         flags->server.options.authorization = "Basic ";
         append_base64(flags->server.options.authorization, flags->login + ":" + *password);
       }
+      if (!names_server && flags->server.options.authorization.empty())
+        take_login_of_root(flags->server.options);
       return run();
     };
   });

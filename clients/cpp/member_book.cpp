@@ -50,6 +50,7 @@ std::vector<std::string> MemberBook::all() const {
 
 // A path in a given URL may choose a database, and a login that TLS has protected stays protected.
 bool MemberBook::may_learn(const std::string& url) const {
+  if (keeps_to_given_) return false;
   const auto parts = boost::urls::parse_uri(url);
   if (!parts || (parts->scheme() != "http" && parts->scheme() != "https") ||
       url != std::string(parts->scheme()) + "://" + std::string(parts->encoded_host_and_port()))

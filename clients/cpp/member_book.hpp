@@ -19,6 +19,8 @@ class MemberBook {
       : given_(std::move(given)), known_{.given = given_}, saved_(known_) {}
 
   const std::vector<std::string>& given() const { return given_; }
+  // Makes it learn no members. Call it before any other use.
+  void keep_to_given() { keeps_to_given_ = true; }
   bool is_given(const std::string& url) const;
   // Whether a node calls this URL its own, so that it is no proxy's.
   bool is_advertised(const std::string& url) const;
@@ -51,6 +53,7 @@ class MemberBook {
   bool may_learn(const std::string& url) const;
 
   const std::vector<std::string> given_;
+  bool keeps_to_given_ = false;
   // Guards the next three.
   mutable std::mutex mutex_;
   KnownMembers known_;

@@ -185,11 +185,15 @@ std::optional<Authenticator::Found> Authenticator::identify_at_once(const HttpRe
                                                                     Permission needed) {
   if (options_.is_open_to_all) return Identity{};
   const std::string_view header = request.headers.find("Authorization");
-  if (!options_.admin_token.empty()) {
-    const std::optional<std::string_view> token = after_scheme(header, "Bearer");
-    if (token && is_same(*token, options_.admin_token)) {
-      note_login(request, kFileAdmin, "file");
-      return Identity{.user = std::string(kFileAdmin)};
+  if (const std::optional<std::string_view> token = after_scheme(header, "Bearer")) {
+    const auto is_token = [&](const std::string& own) {
+      return !own.empty() && is_same(*token, own);
+    };
+    const bool is_root = is_token(options_.root_token);
+    if (is_root || is_token(options_.admin_token)) {
+      const std::string user = is_root ? options_.root_name : std::string(kFileAdmin);
+      note_login(request, user, "file");
+      return Identity{.user = user};
     }
   }
   const bool logs_in = !header.empty() || !request.certificate.empty();

@@ -34,7 +34,10 @@ struct AccessOptions {
   bool is_local = true;
   // A token that is always an admin's. Empty if there is none.
   std::string admin_token = {};
-  // Whether another node has such a token. Clients must log in here too, then. Thread-safe.
+  // The same for root on this machine, who gets this name. It makes nobody else log in.
+  std::string root_token = {};
+  std::string root_name = {};
+  // Whether another node has an admin token. Clients must log in here too, then. Thread-safe.
   std::function<bool()> peer_has_admin_token = [] { return false; };
   // Returns null while tokens of an identity provider are not accepted. Thread-safe.
   std::function<std::shared_ptr<JwtVerifier>()> jwt = [] { return nullptr; };

@@ -24,6 +24,7 @@
 #include "server/app/history_services.hpp"
 #include "server/app/node_credentials.hpp"
 #include "server/app/planned_stop.hpp"
+#include "server/app/root_access.hpp"
 #include "server/app/spare_memory.hpp"
 #include "server/backup/restoring/restore_upload.hpp"
 #include "server/backup/writing/roster_keeper.hpp"
@@ -233,6 +234,7 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
   }
   Result<AccessOptions> access = access_options(config);
   if (!access) return report(access.error());
+  const RootAccess root_access(*access);
   LiveSettings request_settings(live_settings(config));
   AppliedSettings applied(
       [&](const ServeConfig& now) { request_settings.replace(live_settings(now)); });
@@ -304,6 +306,7 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
   Result<std::unique_ptr<HttpServer>> server = HttpServer::start(config.http, api);
   if (!server) return report(server.error());
 
+  root_access.publish(config);
   announce(**cluster, **server);
   std::jthread first_admin;
   if (take_first_admin || authenticator.needs_first_user()) {

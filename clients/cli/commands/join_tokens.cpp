@@ -31,7 +31,10 @@ int print_join_command(JoinTokenFlags& flags) {
   if (!command) return report_failure(command.error().message);
   std::cerr << "Run this on the new machine. The token works once, within " << flags.expires_in_s
             << " s. To withdraw it: quorate token revoke " << command->token_id << "\n";
-  std::cout << command->line << "\n";
+  // That login exists only where the node is a service.
+  const bool is_service = flags.server.options.is_of_root;
+  if (!is_service) std::cerr << "With the Debian package, add --service, and run it as root.\n";
+  std::cout << command->line << (is_service ? " --service\n" : "\n");
   return EXIT_SUCCESS;
 }
 

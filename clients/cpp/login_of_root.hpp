@@ -1,0 +1,17 @@
+// Logs root in to the node that runs as a service on this machine.
+//
+// Threads: any. It blocks for a second at most.
+#pragma once
+
+#include "clients/cpp/api_client.hpp"
+
+namespace quorate {
+
+// The options must be the defaults. They stay so without such a node, for other users, and if they
+// lead to a server that asks for no login.
+void take_login_of_root(ClientOptions& options);
+
+// Whether that server lets this client manage databases without a login. Makes one short attempt.
+bool needs_no_login(const std::string& url, const std::string& authorities);
+
+}  // namespace quorate
