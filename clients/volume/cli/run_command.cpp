@@ -12,6 +12,7 @@
 #include "clients/volume/cli/supervision_options.hpp"
 #include "clients/volume/host/host_process.hpp"
 #include "clients/volume/host/host_restart.hpp"
+#include "clients/volume/service/host_service.hpp"
 #include "common/process/logging.hpp"
 #include "core/cluster/database_info.hpp"
 
@@ -25,6 +26,7 @@ struct RunFlags : ServerFlags {
   std::string sync = "commit";
   std::vector<std::string> ports;
   std::uint32_t lease_ms = mount::kDefaultLease.count();
+  bool is_service = false;
 };
 
 void warn_of_trust_in_loopback(const volume::RelayOptions& relay) {
@@ -36,6 +38,31 @@ void warn_of_trust_in_loopback(const volume::RelayOptions& relay) {
         "asks those for a login: PostgreSQL and Redis may not.",
         port.public_port);
   }
+}
+
+// Returns the options that the service's own `quorate run` gets.
+std::vector<std::string> arguments_of_service(const RunFlags& flags) {
+  const volume::HostOptions& host = flags.host;
+  const volume::Supervision& supervision = host.supervision;
+  std::vector<std::string> words;
+  const auto add = [&words](bool is_given, std::string word) {
+    if (is_given) words.push_back(std::move(word));
+  };
+  add(host.imports, "--import");
+  add(!host.command.empty(), "--restart");
+  add(!supervision.health_url.empty(), "--health=" + supervision.health_url);
+  add(supervision.stop_signal != SIGTERM,
+      "--stop-signal=" + std::to_string(supervision.stop_signal));
+  if (supervision.stop_timeout)
+    words.push_back("--stop-timeout=" + std::to_string(supervision.stop_timeout->count()) + "ms");
+  add(!host.calls_wait, "--sync=" + flags.sync);
+  for (const std::string& port : flags.ports) words.push_back("--port=" + port);
+  add(host.relay.has_proxy_protocol, "--proxy-protocol");
+  for (const std::string& pattern : host.local_patterns) words.push_back("--local=" + pattern);
+  if (host.floating_address) words.push_back("--floating-ip=" + host.floating_address->text());
+  add(!host.takeover_program.empty(), "--on-takeover=" + host.takeover_program);
+  add(host.lease != mount::kDefaultLease, "--lease-ms=" + std::to_string(flags.lease_ms));
+  return words;
 }
 
 int run_as_host(RunFlags& flags) {
@@ -58,7 +85,10 @@ int run_as_host(RunFlags& flags) {
   options.relay.ports = std::move(*ports);
   set_up_logging("info", "text");
   if (!volume::is_restarted_host()) warn_of_trust_in_loopback(options.relay);
-  volume::run_host(flags.server, std::move(options));
+  if (!flags.is_service) volume::run_host(flags.server, std::move(options));
+  const Result<void> installed =
+      volume::install_host_service(flags.server, options, arguments_of_service(flags));
+  return installed ? EXIT_SUCCESS : report_failure(installed.error().message);
 }
 
 void add_sync_options(CLI::App& command, RunFlags& flags) {
@@ -139,6 +169,9 @@ void add_run_command(CLI::App& app, std::function<int()>& chosen) {
   command.add_flag("--import", flags->host.imports,
                    "Copy the files of DIR into a new volume, verify them, and set the originals "
                    "aside. If DIR is empty, wait until the volume exists.");
+  command.add_flag("--service", flags->is_service,
+                   "Run this host as a systemd service, now and at every boot, with --restart and "
+                   "a token for this volume alone. Requires root and the Debian package.");
   volume::add_supervision_options(command, *program, flags->host.supervision);
   add_sync_options(command, *flags);
   add_address_options(command, flags->host);

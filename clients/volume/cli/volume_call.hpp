@@ -12,17 +12,19 @@ namespace quorate::volume {
 
 struct VolumeCall : ServerFlags {
   std::string name;
-  // In the volume for `ls`, and on this machine for `export`.
+  // In the volume for `ls`, and on this machine for `export` and `leave`.
   std::string path;
   // A time or an index, or empty.
   std::string at;
   // The standby that `move` chooses, or empty.
   std::string to;
   bool is_confirmed = false;
+  bool keeps_files = false;
   // What `export` saves; empty for all.
   std::vector<std::string> chosen_paths;
 };
 
+Result<void> leave_volume(VolumeCall& call);
 Result<void> list_files(VolumeCall& call, const FoundVolume& volume);
 Result<void> move_volume(VolumeCall& call, const FoundVolume& volume);
 Result<void> restore_volume(VolumeCall& call, const FoundVolume& volume);

@@ -119,13 +119,22 @@ void add_commands_to(CLI::App& group, std::function<int()>& chosen) {
   add_point_in_time(restore, *call)->required();
   restore.add_flag("--yes", call->is_confirmed,
                    "Do not ask for a confirmation. Required without a terminal.");
+  CLI::App& leave =
+      named(add("leave", "End this machine's part as a host of a volume", leave_volume));
+  leave.add_option("directory", call->path, "The host's directory. It becomes an ordinary one.")
+      ->type_name("DIR")
+      ->check(emptiness_problem)
+      ->required();
+  leave.add_flag("--keep-files", call->keeps_files,
+                 "Fill it with the volume's files, so that the application runs without Quorate. "
+                 "All other hosts must have left.");
 }
 
 }  // namespace
 }  // namespace volume
 
 void add_volume_commands(CLI::App& app, std::function<int()>& chosen) {
-  CLI::App& group = *app.add_subcommand("volume", "List, export, move and restore volumes");
+  CLI::App& group = *app.add_subcommand("volume", "List, export, move, restore and leave volumes");
   group.require_subcommand(1);
   volume::add_commands_to(group, chosen);
   group.footer("`quorate db delete` deletes a volume, and `quorate db limit` sets its size limit.");

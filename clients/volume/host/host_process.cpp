@@ -8,41 +8,17 @@
 
 #include "clients/cpp/client_command.hpp"
 #include "clients/volume/host/cache_space.hpp"
+#include "clients/volume/host/host_preparation.hpp"
 #include "clients/volume/host/host_restart.hpp"
 #include "clients/volume/host/local_application.hpp"
 #include "clients/volume/host/owner_watch.hpp"
 #include "clients/volume/host/ownership.hpp"
-#include "clients/volume/host/path_checks.hpp"
 #include "clients/volume/host/standby.hpp"
 #include "clients/volume/host/volume_opening.hpp"
 #include "clients/volume/link/live_hosts.hpp"
 
 namespace quorate::volume {
 namespace {
-
-// Makes the paths absolute, and finds the mistakes that need no cluster.
-Result<void> prepare_host(ApiClient& server, HostOptions& options) {
-  if (auto resumed = resume_host(options, server.options); !resumed) return resumed;
-  const Result<std::filesystem::path> directory = VolumeMount::prepare(options.directory);
-  if (!directory) return fail(directory);
-  options.directory = *directory;
-  std::error_code ignored;
-  const std::filesystem::path working = std::filesystem::current_path(ignored);
-  if (!is_restarted_host() && std::ranges::mismatch(*directory, working).in1 == directory->end())
-    options.working_directory = working;
-  if (auto found = check_programs(options); !found) return found;
-  if (auto valid = check_local_patterns(options); !valid) return valid;
-  if (!options.imports) {
-    if (auto empty = check_hides_no_files(*directory); !empty) return empty;
-  }
-  const Result<VolumeCache> cache = VolumeCache::open(options.cache, *directory);
-  if (!cache) return fail(cache);
-  options.cache = cache->path;
-  const Result<std::shared_ptr<ClusterNodes>> nodes = server.nodes();
-  if (!nodes) return fail(nodes);
-  (*nodes)->members().keep_in(cache->path / "members", false);
-  return {};
-}
 
 class HostProcess {
  public:

@@ -10,30 +10,6 @@ namespace {
 
 constexpr int kMaxFollowedLinks = 40;
 
-// Unlike canonical(), it follows dangling links, and never looks into the directory.
-bool leads_into(std::filesystem::path path, const std::filesystem::path& directory) {
-  for (int links = 0; links < kMaxFollowedLinks && !path.empty(); ++links) {
-    std::error_code error;
-    const std::filesystem::path whole = std::filesystem::absolute(path, error);
-    // The working directory may be in a former mount.
-    if (error) return true;
-    // After the first link, `path` collects its target and the remaining names.
-    path.clear();
-    std::filesystem::path reached;
-    for (const std::filesystem::path& name : whole) {
-      if (!path.empty()) {
-        path /= name;
-        continue;
-      }
-      reached = (reached / name).lexically_normal();
-      if (reached == directory) return true;
-      const std::filesystem::path target = std::filesystem::read_symlink(reached, error);
-      if (!error) path = reached.parent_path() / target;
-    }
-  }
-  return false;
-}
-
 // Where execvp() looks.
 std::vector<std::filesystem::path> places_of_program(const std::string& program) {
   if (program.contains('/')) return {program};
@@ -57,6 +33,36 @@ Result<void> check_program(const std::string& program, const HostOptions& option
 }
 
 }  // namespace
+
+bool leads_into(std::filesystem::path path, const std::filesystem::path& directory) {
+  for (int links = 0; links < kMaxFollowedLinks && !path.empty(); ++links) {
+    std::error_code error;
+    const std::filesystem::path whole = std::filesystem::absolute(path, error);
+    // The working directory may be in a former mount.
+    if (error) return true;
+    // After the first link, `path` collects its target and the remaining names.
+    path.clear();
+    std::filesystem::path reached;
+    for (const std::filesystem::path& name : whole) {
+      if (!path.empty()) {
+        path /= name;
+        continue;
+      }
+      reached = (reached / name).lexically_normal();
+      if (reached == directory) return true;
+      const std::filesystem::path target = std::filesystem::read_symlink(reached, error);
+      if (!error) path = reached.parent_path() / target;
+    }
+  }
+  return false;
+}
+
+bool is_same_place(const std::filesystem::path& path, const std::filesystem::path& directory) {
+  std::error_code error;
+  if (std::filesystem::equivalent(path, directory, error)) return true;
+  // A dead mount has no status.
+  return (std::filesystem::absolute(path, error) / "").lexically_normal() == directory / "";
+}
 
 Result<void> check_programs(const HostOptions& options) {
   if (!options.takeover_program.empty()) {

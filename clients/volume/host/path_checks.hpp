@@ -1,11 +1,16 @@
 // Finds the mistakes in a host's paths that would otherwise show only after a takeover.
 //
-// Threads: one, before the mount. The options' directory is canonical.
+// Threads: any. The volume's directory is canonical.
 #pragma once
 
 #include "clients/volume/host/host_options.hpp"
 
 namespace quorate::volume {
+
+// Unlike canonical(), it follows dangling links, and never looks into the directory.
+bool leads_into(std::filesystem::path path, const std::filesystem::path& directory);
+// This one may look at it.
+bool is_same_place(const std::filesystem::path& path, const std::filesystem::path& directory);
 
 // Error: a program cannot be found, and the volume cannot supply it either.
 Result<void> check_programs(const HostOptions& options);

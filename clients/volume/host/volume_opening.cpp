@@ -6,7 +6,6 @@
 #include "clients/cpp/client_command.hpp"
 #include "clients/fuse/mount_point.hpp"
 #include "clients/volume/address/floating_address.hpp"
-#include "clients/volume/copy/directory_import.hpp"
 #include "clients/volume/copy/newer_files.hpp"
 #include "clients/volume/copy/originals.hpp"
 #include "clients/volume/host/host_restart.hpp"
@@ -18,16 +17,23 @@ namespace {
 
 constexpr mount::Millis kOpeningPause{250};
 constexpr std::chrono::seconds kOpeningAttemptTime{2};
-// Another host first creates an empty database, and then makes it a volume.
+// Another host may have made the database a volume between two requests.
 constexpr std::chrono::seconds kMaxCreationTime{10};
 // In the cache: the name of the volume that it has held.
 constexpr const char* kHeldVolumeFile = "held-volume";
+
+}  // namespace
 
 Result<bool> hides_files(const std::filesystem::path& directory) {
   return mount::has_dead_mount(directory) ? false : has_files(directory);
 }
 
-}  // namespace
+ImportOptions import_options_of(const HostOptions& options) {
+  return {.name = options.name,
+          .directory = options.directory,
+          .cache = options.cache,
+          .lease = options.lease};
+}
 
 Result<void> check_hides_no_files(const std::filesystem::path& directory) {
   const Result<bool> hides = hides_files(directory);
@@ -59,10 +65,7 @@ Result<void> VolumeOpening::import_files(ApiClient& server) const {
       std::_Exit(report_failure("The import was interrupted. Run the same command to repeat it."));
     return mount::Clock::now() + kOpeningPause;
   });
-  return import_directory(server, {.name = options_.name,
-                                   .directory = options_.directory,
-                                   .cache = options_.cache,
-                                   .lease = options_.lease});
+  return import_directory(server, import_options_of(options_));
 }
 
 Result<FoundVolume> VolumeOpening::find_or_create() const {
@@ -122,14 +125,26 @@ Result<FoundVolume> VolumeOpening::find(bool may_create) const {
   return volume;
 }
 
+// Returns false if it cannot tell.
+bool VolumeOpening::has_tables() const {
+  const Result<std::string> response =
+      cluster_.try_for_body({.method = "GET",
+                             .path = "/db/" + url_encoded(options_.name) + "/v1/tables",
+                             .resending = Resending::safe});
+  const JsonTree listed = JsonTree::parse(response.value_or(""), nullptr, false);
+  return listed.is_object() && !listed.value("tables", JsonTree::array()).empty();
+}
+
 // An application that started on an empty volume would keep the host with the files from importing.
 Result<FoundVolume> VolumeOpening::wait_for_import() const {
   SteadyTime missing_at = mount::Clock::now();
   const auto may_appear = [&](const Error& error) {
     if (application_.poll_stop_request()) return false;
-    if (error.reason == ErrorReason::not_a_volume)
-      return mount::Clock::now() < missing_at + kMaxCreationTime;
-    if (error.reason != ErrorReason::unknown_database) return false;
+    if (error.reason == ErrorReason::not_a_volume) {
+      if (has_tables()) return mount::Clock::now() < missing_at + kMaxCreationTime;
+    } else if (error.reason != ErrorReason::unknown_database) {
+      return false;
+    }
     missing_at = mount::Clock::now();
     application_.announce(
         "Standing by. There are no files to import here, so another host must create the volume. "

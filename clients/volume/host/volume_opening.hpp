@@ -5,6 +5,7 @@
 #pragma once
 
 #include "clients/cpp/api_client.hpp"
+#include "clients/volume/copy/directory_import.hpp"
 #include "clients/volume/copy/owner_note.hpp"
 #include "clients/volume/host/host_options.hpp"
 #include "clients/volume/host/hosted_application.hpp"
@@ -12,6 +13,10 @@
 
 namespace quorate::volume {
 
+ImportOptions import_options_of(const HostOptions& options);
+
+// Whether a mount would hide files that are not imported.
+Result<bool> hides_files(const std::filesystem::path& directory);
 // The error names --import.
 Result<void> check_hides_no_files(const std::filesystem::path& directory);
 
@@ -35,6 +40,7 @@ class VolumeOpening {
 
  private:
   Result<FoundVolume> find(bool may_create) const;
+  bool has_tables() const;
   Result<FoundVolume> wait_for_import() const;
 
   const HostOptions& options_;

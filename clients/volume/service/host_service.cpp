@@ -1,0 +1,100 @@
+#include "clients/volume/service/host_service.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <iostream>
+
+#include "clients/volume/address/floating_address.hpp"
+#include "clients/volume/copy/directory_import.hpp"
+#include "clients/volume/host/directory_guard.hpp"
+#include "clients/volume/host/host_preparation.hpp"
+#include "clients/volume/host/path_checks.hpp"
+#include "clients/volume/host/volume_opening.hpp"
+#include "clients/volume/service/host_login.hpp"
+#include "clients/volume/service/host_unit.hpp"
+
+namespace quorate::volume {
+namespace {
+
+// The running host has the directory and the cache.
+Result<void> check_change(const std::filesystem::path& installed, HostOptions& options) {
+  if (!is_same_place(options.directory, installed)) {
+    return fail(ErrorCode::precondition_failed,
+                "This machine hosts " + options.name + " on " + installed.string() +
+                    ". To change that, first run `quorate volume leave`.");
+  }
+  options.directory = installed;
+  return check_host_paths(options);
+}
+
+Result<void> check_cluster_and_address(ApiClient& server, const HostOptions& options) {
+  if (auto reached = server.send("GET", "/v1/databases?limit=1"); !reached) return fail(reached);
+  if (!options.floating_address) return {};
+  return check_address_is_free(*options.floating_address, server.cluster(), options.name,
+                               options.lease);
+}
+
+Result<void> take_directory(ApiClient& server, const HostOptions& options) {
+  const Result<bool> hides = hides_files(options.directory);
+  if (!hides) return fail(hides);
+  return *hides ? import_directory(server, import_options_of(options)) : Result<void>();
+}
+
+UnitSettings unit_settings_of(const HostOptions& options,
+                              const std::vector<std::string>& arguments) {
+  UnitSettings settings{.directory = options.directory,
+                        .arguments = {"run", "--cache", options.cache},
+                        .stop_timeout = options.supervision.stop_timeout};
+  std::vector<std::string>& all = settings.arguments;
+  all.insert(all.end(), arguments.begin(), arguments.end());
+  all.insert(all.end(), {options.name, options.directory});
+  std::error_code ignored;
+  if (!options.working_directory.empty()) {
+    // It exists only while the volume is mounted.
+    if (!options.command.empty())
+      all.insert(all.end(), {"--", "env", "-C", options.working_directory});
+  } else if (!options.command.empty() || !options.takeover_program.empty()) {
+    settings.working_directory = std::filesystem::current_path(ignored);
+    if (!options.command.empty()) all.emplace_back("--");
+  }
+  all.insert(all.end(), options.command.begin(), options.command.end());
+  return settings;
+}
+
+}  // namespace
+
+Result<void> install_host_service(ApiClient& server, HostOptions options,
+                                  const std::vector<std::string>& arguments) {
+  const HostUnit unit(options.name);
+  if (auto available = unit.check_available(); !available) return available;
+  if (options.directory.native().contains('\n'))
+    return fail(ErrorCode::precondition_failed,
+                "--service requires a directory without a line break.");
+  std::error_code ignored;
+  options.cache = options.cache.empty() ? unit.usual_cache()
+                                        : std::filesystem::absolute(options.cache, ignored);
+  const std::optional<std::filesystem::path> installed = unit.installed_directory();
+  if (auto checked = installed ? check_change(*installed, options) : prepare_host(server, options);
+      !checked)
+    return checked;
+  if (auto free = check_cluster_and_address(server, options); !free) return free;
+  if (!installed) {
+    if (auto taken = take_directory(server, options); !taken) return taken;
+  }
+  const Result<HostLogin> login = create_host_login(server, options.name);
+  if (!login) return fail(login);
+  if (!installed) guard_directory(options.directory);
+  const Result<std::string> report =
+      unit.install(unit_settings_of(options, arguments), login->options);
+  if (!report) return fail(report);
+  if (!login->token_id.empty()) {
+    if (auto revoked = revoke_host_logins(server, options.name, login->token_id); !revoked)
+      spdlog::warn("This machine's former token is still valid. {}", revoked.error().message);
+  }
+  std::cout << "The service " << unit.name() << " runs, and starts with this machine. " << *report
+            << "\n";
+  return {};
+}
+
+}  // namespace quorate::volume
