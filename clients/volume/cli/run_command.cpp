@@ -12,6 +12,7 @@
 #include "clients/volume/cli/supervision_options.hpp"
 #include "clients/volume/host/host_process.hpp"
 #include "clients/volume/host/host_restart.hpp"
+#include "clients/volume/host/supervised_command.hpp"
 #include "clients/volume/service/host_service.hpp"
 #include "common/process/logging.hpp"
 #include "core/cluster/database_info.hpp"
@@ -65,6 +66,11 @@ std::vector<std::string> arguments_of_service(const RunFlags& flags) {
   return words;
 }
 
+std::unique_ptr<volume::Workload> create_workload(RunFlags& flags) {
+  if (flags.host.command.empty()) return nullptr;
+  return std::make_unique<volume::SupervisedCommand>(flags.host);
+}
+
 int run_as_host(RunFlags& flags) {
   volume::HostOptions& options = flags.host;
   options.directory = flags.directory;
@@ -85,7 +91,7 @@ int run_as_host(RunFlags& flags) {
   options.relay.ports = std::move(*ports);
   set_up_logging("info", "text");
   if (!volume::is_restarted_host()) warn_of_trust_in_loopback(options.relay);
-  if (!flags.is_service) volume::run_host(flags.server, std::move(options));
+  if (!flags.is_service) volume::run_host(flags.server, options, create_workload(flags).get());
   const Result<void> installed =
       volume::install_host_service(flags.server, options, arguments_of_service(flags));
   return installed ? EXIT_SUCCESS : report_failure(installed.error().message);

@@ -3,6 +3,7 @@
 #include <array>
 
 #include "clients/cpp/duration_option.hpp"
+#include "clients/volume/host/health_check.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -3,7 +3,7 @@
 
 #include <CLI/CLI.hpp>
 
-#include "clients/volume/host/supervised_command.hpp"
+#include "clients/volume/host/host_options.hpp"
 
 namespace quorate::volume {
 

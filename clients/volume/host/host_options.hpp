@@ -1,13 +1,24 @@
 // What `quorate run` is asked to do.
 #pragma once
 
+#include <csignal>
 #include <filesystem>
 
+#include "clients/fuse/mount_lease.hpp"
 #include "clients/volume/address/ip_address.hpp"
+#include "clients/volume/host/failure_streak.hpp"
 #include "clients/volume/host/response_relay.hpp"
-#include "clients/volume/host/supervised_command.hpp"
 
 namespace quorate::volume {
+
+struct Supervision {
+  bool restarts = false;
+  // Empty for no checks. They require `restarts`.
+  std::string health_url = {};
+  int stop_signal = SIGTERM;
+  // If it is given, it also limits a stop of the host.
+  std::optional<std::chrono::milliseconds> stop_timeout = {};
+};
 
 struct HostOptions {
   std::string name = {};

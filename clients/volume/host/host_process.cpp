@@ -22,8 +22,8 @@ namespace {
 
 class HostProcess {
  public:
-  HostProcess(ApiClient& server, HostOptions options)
-      : server_(server), options_(std::move(options)) {}
+  HostProcess(ApiClient& server, HostOptions& options, Workload* workload)
+      : server_(server), options_(options), workload_(workload) {}
 
   // Returns the exit code.
   int run() {
@@ -91,15 +91,31 @@ class HostProcess {
       spdlog::warn("{}", written.error().message);
   }
 
+  // While the directory has files, the application may still be running on them.
+  Result<void> hold_workload() {
+    if (workload_ == nullptr || hides_files(options_.directory).value_or(true)) return {};
+    return workload_->stand_by();
+  }
+
+  Result<void> tend_standby() {
+    forget_mended_failures();
+    if (workload_ != nullptr) workload_->follow(*follower_);
+    return check_hides_no_files(options_.directory);
+  }
+
+  // If no standby is ready, any may try, so that the status shows why it fails.
+  bool holds_back() const {
+    return !application_.problem().empty() &&
+           has_other_ready_standby(cluster_, link_->address(), lease_.owner().mount);
+  }
+
   Result<void> open() {
-    const StandbyOptions standing{.yields = options_.yields, .check_host = [this] {
-                                    forget_mended_failures();
-                                    return check_hides_no_files(options_.directory);
-                                  }};
     const VolumeOpening opening(options_, cluster_, application_);
+    if (auto held = hold_workload(); !held) return held;
     if (auto free = opening.check_address(); !free) return free;
     if (options_.imports) {
       if (auto imported = opening.import_files(server_); !imported) return imported;
+      if (auto held = hold_workload(); !held) return held;
     }
     Result<VolumeCache> cache = VolumeCache::open(options_.cache, options_.directory);
     if (!cache) return fail(cache);
@@ -108,7 +124,10 @@ class HostProcess {
     if (!volume) return fail(volume);
     if (auto kept = opening.keep_newer_files(note(), volume->state); !kept) return kept;
     follower_ = create_follower(cache_, link_.emplace(cluster_, volume->address));
-    standby_.emplace(parts(), *follower_, standing);
+    standby_.emplace(parts(), *follower_,
+                     StandbyOptions{.yields = options_.yields,
+                                    .check_host = [this] { return tend_standby(); },
+                                    .holds_back = [this] { return holds_back(); }});
     space_.emplace(cache_.path);
     watch_.emplace(
         lease_, application_.rounds(),
@@ -130,7 +149,7 @@ class HostProcess {
     if (is_owner) {
       report.application = application_.report();
       // Such as a port that is taken. The host's exit code stands in for the command's.
-      if (has_failed_ && !options_.command.empty() && report.application.failures == 0)
+      if (has_failed_ && workload_ != nullptr && report.application.failures == 0)
         report.application = {
             .state = ApplicationReport::State::exited, .exit_code = EXIT_FAILURE, .failures = 1};
     }
@@ -145,9 +164,11 @@ class HostProcess {
   }
 
   ApiClient& server_;
-  HostOptions options_;
+  HostOptions& options_;
+  Workload* const workload_;
   child::SignalRelay& signals_ = child::SignalRelay::of_process();
-  LocalApplication application_{options_, [this] { return can_be_succeeded().value_or(false); }};
+  LocalApplication application_{options_, workload_,
+                                [this] { return can_be_succeeded().value_or(false); }};
   ClusterClient cluster_{*server_.nodes(), server_.options.authorization, signals_.is_cancelled()};
   mount::MountLease lease_{cluster_, options_.lease};
   VolumeCache cache_;
@@ -167,10 +188,10 @@ class HostProcess {
 }  // namespace
 
 // Threads of libfuse may wait in the kernel for ever, so nothing is destroyed.
-void run_host(ApiClient& server, HostOptions options) {
+void run_host(ApiClient& server, HostOptions& options, Workload* workload) {
   if (auto prepared = prepare_host(server, options); !prepared)
     std::_Exit(report_failure(prepared.error().message));
-  HostProcess process(server, std::move(options));
+  HostProcess process(server, options, workload);
   std::_Exit(process.run());
 }
 

@@ -4,6 +4,7 @@
 
 #include <cstdlib>
 
+#include "clients/fuse/child_program.hpp"
 #include "clients/fuse/mount_point.hpp"
 #include "clients/fuse/process_freezer.hpp"
 #include "clients/volume/copy/mode_without_acl.hpp"
@@ -16,7 +17,6 @@ namespace {
 
 constexpr std::chrono::seconds kWatchdogPause{1};
 constexpr std::chrono::seconds kMaxWriteBackTime{25};
-constexpr std::chrono::seconds kMaxKeeperExitTime{2};
 constexpr std::chrono::milliseconds kDeliveryPause{20};
 // If a commit takes longer, a failed health check may be the cluster's fault.
 constexpr std::chrono::seconds kPromptCommitTime{1};
@@ -47,20 +47,30 @@ Result<void> inherit_access(VolumeTree& tree, const std::filesystem::path& direc
 // An application that clients cannot reach yet does not serve.
 ApplicationReport LocalApplication::report() const {
   using State = ApplicationReport::State;
-  ApplicationReport report = options_.command.empty() ? ApplicationReport() : command_.report();
-  if ((report.state == State::running || report.state == State::none) && !problem().empty())
+  ApplicationReport report = workload_ != nullptr ? workload_->report() : ApplicationReport();
+  if ((report.state == State::running || report.state == State::none) && !address_problem().empty())
     report.state = State::starting;
   return report;
 }
 
 std::string LocalApplication::problem() const {
+  std::string own = workload_ != nullptr ? workload_->problem() : "";
+  const std::string address = address_problem();
+  return own.append(own.empty() || address.empty() ? "" : " ").append(address);
+}
+
+std::string LocalApplication::address_problem() const {
   const std::string problem = address_.problem();
   return problem.empty() ? takeover_program_.problem() : problem;
 }
 
 bool LocalApplication::poll_stop_request() {
   rounds_.beat();
-  command_.process().reap_others();
+  if (workload_ != nullptr) {
+    workload_->reap_others();
+  } else {
+    child::reap_other_children();
+  }
   if (mount::Clock::now() >= next_report_) {
     manager_.report_status(status_);
     next_report_ = mount::Clock::now() + kWatchdogPause;
@@ -73,7 +83,7 @@ bool LocalApplication::poll_stop_request() {
 void LocalApplication::announce(const std::string& status) {
   if (std::exchange(status_, status) == status) return;
   spdlog::info("{}", status);
-  if (is_mounted_ || !options_.command.empty()) {
+  if (is_mounted_ || workload_ != nullptr) {
     manager_.report_ready(status);
   } else {
     manager_.report_status(status);
@@ -102,29 +112,27 @@ Result<void> LocalApplication::start(VolumeTree& tree, Shipper& shipper, Respons
   announce("Mounted on " + options_.directory.string());
   if (!options_.takeover_program.empty())
     takeover_program_.start(options_.takeover_program, options_.name, lease_left);
-  if (options_.command.empty()) return {};
+  if (workload_ == nullptr) return {};
   const auto can_work = [lease_left, &shipper] {
     return shipper.wait_for(shipper.request_commit(), kPromptCommitTime) &&
            lease_left().count() > 0;
   };
-  return command_.start({.words = options_.command,
-                         .open_files = open_files_,
-                         .lease_left = lease_left,
-                         .freezes = true,
-                         .fuse_device = mount_.device(),
-                         .directory = options_.working_directory},
-                        {.can_work = can_work, .has_successor = has_successor_});
+  return workload_->start({.lease_left = lease_left,
+                           .can_work = can_work,
+                           .has_successor = has_successor_,
+                           .fuse_device = mount_.device(),
+                           .open_files = open_files_});
 }
 
 Result<std::optional<int>> LocalApplication::poll() {
   if (mappings_) {
     if (auto tended = mappings_->tend(); !tended) return fail(tended);
   }
-  if (options_.command.empty()) {
+  if (workload_ == nullptr) {
     if (is_terminated_ || signals_.is_stop_requested() || mount_.has_ended()) return EXIT_SUCCESS;
     return std::nullopt;
   }
-  if (!mount_.has_ended()) return command_.poll();
+  if (!mount_.has_ended()) return workload_->poll();
   spdlog::error("{} was unmounted, so the command is killed.", options_.directory.string());
   return EXIT_FAILURE;
 }
@@ -136,7 +144,7 @@ void LocalApplication::note_commit() {
 
 void LocalApplication::terminate() {
   is_terminated_ = true;
-  if (!options_.command.empty()) command_.terminate();
+  if (workload_ != nullptr) workload_->terminate();
 }
 
 Result<void> LocalApplication::write_back() {
@@ -152,7 +160,7 @@ bool LocalApplication::has_responses() {
 // Without a command, the application may still run, and know nothing of the next owner.
 void LocalApplication::keep_responses() {
   const MutexLock lock(relay_mutex_);
-  keeps_responses_ = !options_.command.empty() && relay_ != nullptr && relay_->has_responses();
+  keeps_responses_ = workload_ != nullptr && relay_ != nullptr && relay_->has_responses();
   if (keeps_responses_) relay_->finish();
 }
 
@@ -174,13 +182,13 @@ void LocalApplication::close() {
     const MutexLock lock(relay_mutex_);
     relay_.reset();
   }
-  command_.process().wait(kMaxKeeperExitTime);
-  if (options_.command.empty() && mappings_ && calls_ && !mount_.has_ended())
+  if (workload_ != nullptr) workload_->close();
+  if (workload_ == nullptr && mappings_ && calls_ && !mount_.has_ended())
     evict_open_files(*calls_, mount_, helper_);
 }
 
 void LocalApplication::unmount() {
-  if (!options_.command.empty()) mount_.unmount();
+  if (workload_ != nullptr) mount_.unmount();
 }
 
 void LocalApplication::prepare_exit(bool is_orderly) {
@@ -188,7 +196,7 @@ void LocalApplication::prepare_exit(bool is_orderly) {
   if (!is_orderly) return;
   if (!is_mounted_) {
     mount::remove_dead_mount(options_.directory);
-  } else if (options_.command.empty()) {
+  } else if (workload_ == nullptr) {
     mount_.unmount();
   }
 }

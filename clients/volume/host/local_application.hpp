@@ -1,13 +1,15 @@
-// The HostedApplication of a real machine: a FUSE mount, a command under its keeper, the relay, the
+// The HostedApplication of a real machine: a FUSE mount, a workload, the relay, the
 // address that clients use, and reports to systemd.
 //
 // Threads: the main thread. It lives as long as the process.
 #pragma once
 
+#include "clients/fuse/leased_command.hpp"
 #include "clients/volume/address/floating_address.hpp"
 #include "clients/volume/address/takeover_program.hpp"
 #include "clients/volume/host/host_options.hpp"
 #include "clients/volume/host/hosted_application.hpp"
+#include "clients/volume/host/workload.hpp"
 #include "clients/volume/kernel/mapping_writer.hpp"
 #include "clients/volume/kernel/volume_mount.hpp"
 #include "common/process/service_manager.hpp"
@@ -18,9 +20,11 @@ namespace quorate::volume {
 
 class LocalApplication final : public HostedApplication {
  public:
-  // The options outlive it, and get the command's failures. Create it before any other thread.
-  LocalApplication(HostOptions& options, std::function<bool()> has_successor)
-      : options_(options), has_successor_(std::move(has_successor)) {}
+  // The options and the workload outlive it. That is null to mount only. Create it before any other
+  // thread.
+  LocalApplication(const HostOptions& options, Workload* workload,
+                   std::function<bool()> has_successor)
+      : options_(options), workload_(workload), has_successor_(std::move(has_successor)) {}
 
   // It gets a beat from each poll_stop_request().
   StallWatch& rounds() { return rounds_; }
@@ -35,16 +39,20 @@ class LocalApplication final : public HostedApplication {
       EXCLUDES(relay_mutex_);
   Result<std::optional<int>> poll() override;
   void note_commit() override EXCLUDES(relay_mutex_);
-  bool gives_up() const override { return command_.gives_up(); }
+  bool gives_up() const override { return workload_ != nullptr && workload_->gives_up(); }
   void terminate() override;
-  std::chrono::milliseconds stop_timeout() const override { return command_.stop_timeout(); }
-  void kill() override { command_.process().kill(); }
-  bool is_gone() override { return command_.process().is_gone(); }
+  std::chrono::milliseconds stop_timeout() const override {
+    return workload_ != nullptr ? workload_->stop_timeout() : kDefaultStopTimeout;
+  }
+  void kill() override {
+    if (workload_ != nullptr) workload_->kill();
+  }
+  bool is_gone() override { return workload_ == nullptr || workload_->is_gone(); }
   Result<void> write_back() override;
   bool has_responses() override EXCLUDES(relay_mutex_);
   void keep_responses() override EXCLUDES(relay_mutex_);
   void close() override EXCLUDES(relay_mutex_);
-  // Without a command, the mount stays. Once it is dead, it keeps applications from continuing in
+  // Without a workload, the mount stays. Once it is dead, it keeps applications from continuing in
   // the directory beneath.
   void unmount() override;
 
@@ -56,12 +64,14 @@ class LocalApplication final : public HostedApplication {
   void prepare_restart() const { ::setrlimit(RLIMIT_NOFILE, &open_files_); }
 
  private:
-  HostOptions& options_;
+  std::string address_problem() const;
+
+  const HostOptions& options_;
+  Workload* const workload_;
   const std::function<bool()> has_successor_;
   const ServiceManager manager_ = ServiceManager::take_from_environment();
   const rlimit open_files_ = child::raise_open_files();
   child::SignalRelay& signals_ = child::SignalRelay::of_process();
-  SupervisedCommand command_{signals_, options_.supervision, options_.failures};
   std::optional<VolumeCalls> calls_;
   VolumeMount mount_;
   FileHelper helper_;

@@ -19,6 +19,7 @@ Standby::Standby(HostParts host, Follower& follower, const StandbyOptions& optio
     : host_(host),
       follower_(follower),
       check_host_(options.check_host),
+      holds_back_(options.holds_back),
       checked_at_(options.started_at),
       yields_until_(options.yields ? mount::Clock::now() + kYieldTime : SteadyTime()),
       current_at_(mount::Clock::now()) {}
@@ -67,6 +68,7 @@ Result<bool> Standby::try_to_take(const VolumeState& state) {
 }
 
 Result<bool> Standby::send_take(bool is_probe) {
+  if (!is_probe && holds_back_()) return false;
   if (!is_probe) may_own_ = true;
   const Result<StepOutcome> outcome =
       host_.link.try_step({TakeStep{.owner = host_.lease.owner(), .is_probe = is_probe}});

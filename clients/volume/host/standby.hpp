@@ -16,6 +16,8 @@ struct StandbyOptions {
   SteadyTime started_at = mount::Clock::now();
   // Called in each round. An error means that this host could not take over, and ends the wait.
   std::function<Result<void>()> check_host = [] { return Result<void>(); };
+  // Called before each attempt. It returns true to leave the volume to another standby.
+  std::function<bool()> holds_back = [] { return false; };
 };
 
 class Standby {
@@ -39,6 +41,7 @@ class Standby {
   const HostParts host_;
   Follower& follower_;
   const std::function<Result<void>()> check_host_;
+  const std::function<bool()> holds_back_;
   SteadyTime checked_at_;
   // Before these times, it takes no volume that is free, and none from a silent owner.
   SteadyTime yields_until_;

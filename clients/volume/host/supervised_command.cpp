@@ -19,11 +19,21 @@ std::int64_t whole_seconds(std::chrono::milliseconds time) {
 
 }  // namespace
 
-Result<void> SupervisedCommand::start(child::CommandOptions options, Surroundings surroundings) {
-  options_ = std::move(options);
-  options_.stop = {.signal = supervision_.stop_signal, .time = stop_timeout()};
+Result<void> SupervisedCommand::start(WorkloadSurroundings surroundings) {
   surroundings_ = std::move(surroundings);
+  options_ = {.words = host_.command,
+              .open_files = surroundings_.open_files,
+              .lease_left = surroundings_.lease_left,
+              .freezes = true,
+              .stop = {.signal = supervision_.stop_signal, .time = stop_timeout()},
+              .fuse_device = surroundings_.fuse_device,
+              .directory = host_.working_directory};
   return run();
+}
+
+void SupervisedCommand::close() {
+  constexpr std::chrono::seconds kMaxKeeperExitTime{2};
+  process_.wait(kMaxKeeperExitTime);
 }
 
 Result<void> SupervisedCommand::run() {

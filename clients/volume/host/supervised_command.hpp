@@ -1,6 +1,4 @@
 // A volume's command, which is started again or stopped as its Supervision says.
-//
-// Threads: the main thread, but any may call report().
 #pragma once
 
 #include <atomic>
@@ -8,49 +6,30 @@
 #include <optional>
 
 #include "clients/fuse/leased_command.hpp"
-#include "clients/volume/host/failure_streak.hpp"
 #include "clients/volume/host/health_check.hpp"
+#include "clients/volume/host/host_options.hpp"
 #include "clients/volume/host/hosted_application.hpp"
-#include "core/cluster/application_report.hpp"
+#include "clients/volume/host/workload.hpp"
 
 namespace quorate::volume {
 
-struct Supervision {
-  bool restarts = false;
-  // Empty for no checks. They require `restarts`.
-  std::string health_url = {};
-  int stop_signal = SIGTERM;
-  // If it is given, it also limits a stop of the host.
-  std::optional<std::chrono::milliseconds> stop_timeout = {};
-};
-
-class SupervisedCommand {
+class SupervisedCommand final : public Workload {
  public:
-  struct Surroundings {
-    // See HealthCheck.
-    std::function<bool()> can_work;
-    // Whether a standby could take over. It may block briefly.
-    std::function<bool()> has_successor;
-  };
+  // The options outlive it, and get the command's failures.
+  explicit SupervisedCommand(HostOptions& host) : host_(host) {}
 
-  // The references outlive it.
-  SupervisedCommand(child::SignalRelay& signals, const Supervision& supervision,
-                    FailureStreak& failures)
-      : signals_(signals), supervision_(supervision), failures_(failures) {}
-
-  Result<void> start(child::CommandOptions options, Surroundings surroundings);
-  // As those of HostedApplication.
-  Result<std::optional<int>> poll();
-  bool gives_up() const { return gives_up_; }
-  void terminate();
-  std::chrono::milliseconds stop_timeout() const {
+  void reap_others() override { process_.reap_others(); }
+  Result<void> start(WorkloadSurroundings surroundings) override;
+  Result<std::optional<int>> poll() override;
+  bool gives_up() const override { return gives_up_; }
+  void terminate() override;
+  std::chrono::milliseconds stop_timeout() const override {
     return supervision_.stop_timeout.value_or(kDefaultStopTimeout);
   }
-
-  ApplicationReport report() const { return report_; }
-
-  // For killing and reaping.
-  child::LeasedCommand& process() { return process_; }
+  void kill() override { process_.kill(); }
+  bool is_gone() override { return process_.is_gone(); }
+  void close() override;
+  ApplicationReport report() const override { return report_; }
 
  private:
   Result<void> run();
@@ -63,12 +42,13 @@ class SupervisedCommand {
   void report_running();
   Result<std::optional<int>> restart_when_due();
 
-  child::SignalRelay& signals_;
-  const Supervision& supervision_;
-  FailureStreak& failures_;
+  HostOptions& host_;
+  const Supervision& supervision_ = host_.supervision;
+  FailureStreak& failures_ = host_.failures;
+  child::SignalRelay& signals_ = child::SignalRelay::of_process();
   child::LeasedCommand process_{signals_};
   child::CommandOptions options_;
-  Surroundings surroundings_;
+  WorkloadSurroundings surroundings_;
   std::unique_ptr<HealthCheck> health_;
   SteadyTime started_at_;
   std::atomic<ApplicationReport> report_ =

@@ -51,6 +51,14 @@ std::optional<bool> has_successor(const ClusterClient& cluster, const VolumeAddr
          std::ranges::any_of(hosts.standbys, &LiveHost::can_take_over);
 }
 
+bool has_other_ready_standby(const ClusterClient& cluster, const VolumeAddress& volume,
+                             MountId mount) {
+  return std::ranges::any_of(live_hosts_in(try_to_describe(cluster, volume)).standbys,
+                             [own = database_id_text(mount)](const LiveHost& host) {
+                               return host.id != own && host.can_take_over();
+                             });
+}
+
 bool has_sound_application(const ClusterClient& cluster, const VolumeAddress& volume) {
   const JsonTree described = try_to_describe(cluster, volume);
   const JsonTree owner = described.value("owner", JsonTree());

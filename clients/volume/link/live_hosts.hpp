@@ -34,6 +34,10 @@ LiveHosts live_hosts_in(const JsonTree& volume);
 // one short attempt, and returns nullopt if that fails.
 std::optional<bool> has_successor(const ClusterClient& cluster, const VolumeAddress& volume,
                                   MountId mount);
+// Whether a standby besides this mount is ready to. Makes one such attempt, and returns false if
+// that fails.
+bool has_other_ready_standby(const ClusterClient& cluster, const VolumeAddress& volume,
+                             MountId mount);
 // Whether its owner's command runs, and has not failed on any host for a minute. Makes one such
 // attempt, and returns false if that fails.
 bool has_sound_application(const ClusterClient& cluster, const VolumeAddress& volume);

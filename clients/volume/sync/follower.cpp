@@ -59,6 +59,16 @@ class CacheFollower final : public Follower {
     return progress_;
   }
 
+  std::optional<std::string> read_file(std::string_view name, std::size_t max_bytes) override {
+    if (!progress().is_current) return std::nullopt;
+    const TreeName* const found = replica_->names.find(kRootInode, name);
+    const std::uint64_t size = found == nullptr ? 0 : replica_->inodes.at(found->inode).size;
+    if (size == 0) return std::string();
+    if (size > max_bytes) return std::nullopt;
+    OrObstacle<std::string> bytes = replica_->blocks.read(found->inode, 0, size);
+    return bytes ? std::optional(std::move(*bytes)) : std::nullopt;
+  }
+
   std::unique_ptr<VolumeTree> into_tree(const TreeOptions& options) override {
     cancel();
     return std::make_unique<VolumeTree>(std::move(replica_), options);

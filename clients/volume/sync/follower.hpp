@@ -40,6 +40,10 @@ class Follower {
   virtual void cancel() = 0;
   virtual FollowerProgress progress() const = 0;
 
+  // Returns a file at the volume's top, which is empty if there is none. Returns nullopt unless the
+  // copy is current, and the file is sound and within the limit.
+  virtual std::optional<std::string> read_file(std::string_view name, std::size_t max_bytes) = 0;
+
   // Requires a catch-up after the TakeStep, and ends the follower's use. Its cost does not depend
   // on the volume's size.
   virtual std::unique_ptr<VolumeTree> into_tree(const TreeOptions& options) = 0;

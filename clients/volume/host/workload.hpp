@@ -1,0 +1,58 @@
+// What a host runs on its volume: a command, or a project of containers.
+//
+// Threads: the main thread, but any may call report() and problem(). After stand_by(), calls
+// return promptly.
+#pragma once
+
+#include <sys/resource.h>
+
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "clients/volume/sync/follower.hpp"
+#include "core/cluster/application_report.hpp"
+
+namespace quorate::volume {
+
+// Any thread may call its functions.
+struct WorkloadSurroundings {
+  // Nothing of the workload may run after this time, until it grows again.
+  std::function<std::chrono::milliseconds()> lease_left;
+  // See HealthCheck.
+  std::function<bool()> can_work;
+  // Whether a standby could take over. It may block briefly.
+  std::function<bool()> has_successor;
+  // See CommandOptions.
+  int fuse_device = -1;
+  rlimit open_files = {};
+};
+
+class Workload {
+ public:
+  virtual ~Workload() = default;
+
+  // Keeps it from running on this machine until start(). Called once the directory has no files of
+  // its own, and before the host waits for anything. May be called again.
+  virtual Result<void> stand_by() { return {}; }
+  // Called in each round of a standby.
+  virtual void follow(Follower& /*follower*/) {}
+  // Called in each round of every wait.
+  virtual void reap_others() = 0;
+
+  virtual Result<void> start(WorkloadSurroundings surroundings) = 0;
+  // As those of HostedApplication.
+  virtual Result<std::optional<int>> poll() = 0;
+  virtual bool gives_up() const = 0;
+  virtual void terminate() = 0;
+  virtual std::chrono::milliseconds stop_timeout() const = 0;
+  virtual void kill() = 0;
+  virtual bool is_gone() = 0;
+  virtual void close() = 0;
+
+  // See MountReport.
+  virtual ApplicationReport report() const = 0;
+  virtual std::string problem() const { return {}; }
+};
+
+}  // namespace quorate::volume
