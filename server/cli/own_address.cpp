@@ -26,6 +26,14 @@ std::string numeric_host(const sockaddr* address) {
   return text.data();
 }
 
+// Other machines cannot reach these. A project's bridge is named after the id of its network.
+bool is_bridge_of_docker(std::string_view name) {
+  constexpr std::string_view kSample = "br-0123456789ab";
+  return name == "docker0" ||
+         (name.size() == kSample.size() && name.starts_with("br-") &&
+          name.find_first_not_of("0123456789abcdef", std::strlen("br-")) == std::string_view::npos);
+}
+
 // Calls `use` with a socket for each address of the host, until it returns true. Returns an empty
 // text then, and otherwise the last reason.
 std::string with_socket(const ListenAddress& where, int type,
@@ -57,7 +65,8 @@ Result<std::string> only_own_address() {
     std::set<std::string> hosts;
     for (const ifaddrs* each = found; each != nullptr; each = each->ifa_next) {
       const bool is_usable = each->ifa_addr != nullptr && each->ifa_addr->sa_family == family &&
-                             (each->ifa_flags & (IFF_UP | IFF_LOOPBACK)) == IFF_UP;
+                             (each->ifa_flags & (IFF_UP | IFF_LOOPBACK)) == IFF_UP &&
+                             !is_bridge_of_docker(each->ifa_name);
       const std::string host = is_usable ? numeric_host(each->ifa_addr) : "";
       const bool is_link_local = host.contains('%') || host.starts_with("169.254.");
       if (!host.empty() && !is_link_local) hosts.insert(host);
