@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <cerrno>
+#include <cstdlib>
 #include <cstring>
 #include <vector>
 
@@ -18,7 +19,14 @@ namespace fs = std::filesystem;
 
 std::string remedy_for(int error) {
   switch (error) {
-    case EROFS: return "Mount its disk read-write. If it was, see dmesg for errors of the disk.";
+    case EROFS:
+      // systemd sets it for the packaged units, whose sandbox makes most of the machine read-only.
+      if (std::getenv("STATE_DIRECTORY") != nullptr) {
+        return "If its disk is writable, add the directory to ReadWritePaths= with `systemctl "
+               "edit`, "
+               "and restart the service.";
+      }
+      return "Mount its disk read-write. If it was, see dmesg for errors of the disk.";
     case EPERM: return "See whether it is immutable (lsattr).";
     case EACCES:
       return "Give user " + std::to_string(::geteuid()) +

@@ -25,6 +25,9 @@ Result<void> DirectoryStore::put(const std::string& name, std::string_view bytes
   const fs::path path = directory_ / name;
   const fs::path partial = path.parent_path() / (own_name_ + std::string(kPartial));
   std::error_code error = create_durable_directories(path.parent_path());
+  if (error == std::errc::read_only_file_system) {
+    if (auto allowed = check_writable(path); !allowed) return allowed;
+  }
   if (error) {
     return fail(ErrorCode::io_error,
                 "cannot create " + path.parent_path().string() + ": " + error.message());
@@ -33,7 +36,11 @@ Result<void> DirectoryStore::put(const std::string& name, std::string_view bytes
       bytes.size() + SpaceReserve::kCopiesLeaveBytes)
     return fail(ErrorCode::disk_full, "the disk of " + directory_.string() + " is nearly full");
   auto file = system_disk().open(partial, Disk::Access::start_over);
-  if (!file) return fail(file);
+  if (!file) {
+    // That names the remedy too.
+    const Result<void> allowed = check_writable(path);
+    return allowed ? fail(file) : allowed;
+  }
   Result<void> written = (*file)->write(0, bytes);
   if (written) written = (*file)->sync();
   if (!written) {
