@@ -3,6 +3,7 @@
 #include <string_view>
 
 #include "clients/fuse/command_keeper.hpp"
+#include "clients/volume/compose/container_fence.hpp"
 #include "clients/volume/kernel/file_helper.hpp"
 #include "common/process/escaped_output.hpp"
 #include "common/process/logging.hpp"
@@ -16,6 +17,8 @@ int main(int argc, char** argv) {
       return quorate::child::run_keeper({argv + 2, argv + argc});
     if (argc == 3 && std::string_view(argv[1]) == quorate::volume::kFileHelperArgument)
       return quorate::volume::run_file_helper(argv[2]);
+    if (argc == 2 && std::string_view(argv[1]) == quorate::volume::kFenceArgument)
+      return quorate::volume::run_container_fence();
     quorate::escape_default_log();
     quorate::prepare_engines();
     return quorate::run_command_line(argc, argv);

@@ -5,6 +5,7 @@
 #include "clients/fuse/mount_point.hpp"
 #include "clients/volume/cli/running_owner.hpp"
 #include "clients/volume/cli/volume_call.hpp"
+#include "clients/volume/compose/project_moves.hpp"
 #include "clients/volume/copy/volume_export.hpp"
 #include "clients/volume/host/directory_guard.hpp"
 #include "clients/volume/host/path_checks.hpp"
@@ -70,6 +71,7 @@ Result<void> leave_volume(VolumeCall& call) {
   if (call.keeps_files) {
     if (auto given = give_back_files(call, *directory); !given) return given;
   }
+  if (auto released = release_project(*directory); !released) return released;
   if (installed && !call.server.options.authorization.empty()) {
     if (auto revoked = revoke_host_logins(call.server, call.name); !revoked)
       std::cerr << "quorate: The host's token is still valid. " << revoked.error().message << "\n";

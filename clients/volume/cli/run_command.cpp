@@ -10,6 +10,8 @@
 #include "clients/cpp/database_choice.hpp"
 #include "clients/cpp/duration_option.hpp"
 #include "clients/volume/cli/supervision_options.hpp"
+#include "clients/volume/compose/compose_workload.hpp"
+#include "clients/volume/compose/project_moves.hpp"
 #include "clients/volume/host/host_process.hpp"
 #include "clients/volume/host/host_restart.hpp"
 #include "clients/volume/host/supervised_command.hpp"
@@ -28,6 +30,8 @@ struct RunFlags : ServerFlags {
   std::vector<std::string> ports;
   std::uint32_t lease_ms = mount::kDefaultLease.count();
   bool is_service = false;
+  bool is_compose = false;
+  volume::ComposeOptions compose;
 };
 
 void warn_of_trust_in_loopback(const volume::RelayOptions& relay) {
@@ -41,6 +45,16 @@ void warn_of_trust_in_loopback(const volume::RelayOptions& relay) {
   }
 }
 
+void warn_of_containers(const std::vector<std::string>& command) {
+  if (command.empty()) return;
+  const std::string program = std::filesystem::path(command.front()).filename();
+  if (!program.starts_with("docker") && !program.starts_with("podman")) return;
+  spdlog::warn(
+      "Containers do not descend from {}, so they outlive the lease, and can start again without "
+      "the volume. That loses data. Use --compose instead of a command.",
+      program);
+}
+
 // Returns the options that the service's own `quorate run` gets.
 std::vector<std::string> arguments_of_service(const RunFlags& flags) {
   const volume::HostOptions& host = flags.host;
@@ -50,7 +64,9 @@ std::vector<std::string> arguments_of_service(const RunFlags& flags) {
     if (is_given) words.push_back(std::move(word));
   };
   add(host.imports, "--import");
-  add(!host.command.empty(), "--restart");
+  add(flags.is_compose, "--compose");
+  add(flags.compose.discards_anonymous_volumes, "--discard-anonymous-volumes");
+  add(flags.is_compose || !host.command.empty(), "--restart");
   add(!supervision.health_url.empty(), "--health=" + supervision.health_url);
   add(supervision.stop_signal != SIGTERM,
       "--stop-signal=" + std::to_string(supervision.stop_signal));
@@ -67,8 +83,26 @@ std::vector<std::string> arguments_of_service(const RunFlags& flags) {
 }
 
 std::unique_ptr<volume::Workload> create_workload(RunFlags& flags) {
+  if (flags.is_compose) return volume::create_compose_workload(flags.host, flags.compose);
   if (flags.host.command.empty()) return nullptr;
   return std::make_unique<volume::SupervisedCommand>(flags.host);
+}
+
+Result<void> prepare_workload(RunFlags& flags) {
+  volume::HostOptions& host = flags.host;
+  if (!flags.is_compose) {
+    if (host.command.empty() && (host.supervision.restarts || host.supervision.stop_timeout)) {
+      return fail(ErrorCode::malformed_request,
+                  "--restart, --health and --stop-timeout require a command, or --compose.");
+    }
+    if (!volume::is_restarted_host()) warn_of_containers(host.command);
+    return {};
+  }
+  host.gather = [&flags](const std::filesystem::path& directory) {
+    return volume::gather_project(directory, flags.compose);
+  };
+  const bool is_under_systemd = std::getenv("NOTIFY_SOCKET") != nullptr;
+  return volume::check_compose_host(!is_under_systemd && !volume::is_restarted_host());
 }
 
 int run_as_host(RunFlags& flags) {
@@ -91,9 +125,11 @@ int run_as_host(RunFlags& flags) {
   options.relay.ports = std::move(*ports);
   set_up_logging("info", "text");
   if (!volume::is_restarted_host()) warn_of_trust_in_loopback(options.relay);
+  if (auto prepared = prepare_workload(flags); !prepared)
+    return report_failure(prepared.error().message);
   if (!flags.is_service) volume::run_host(flags.server, options, create_workload(flags).get());
-  const Result<void> installed =
-      volume::install_host_service(flags.server, options, arguments_of_service(flags));
+  const Result<void> installed = volume::install_host_service(
+      flags.server, options, arguments_of_service(flags), flags.is_compose);
   return installed ? EXIT_SUCCESS : report_failure(installed.error().message);
 }
 
@@ -126,6 +162,19 @@ void add_sync_options(CLI::App& command, RunFlags& flags) {
                   "while this host is the owner. May be repeated.")
       ->type_name("PATTERN")
       ->allow_extra_args(false);
+}
+
+void add_compose_options(CLI::App& command, CLI::Option& program, RunFlags& flags) {
+  CLI::Option* const compose =
+      command
+          .add_flag("--compose", flags.is_compose,
+                    "Run the Docker Compose project in DIR, in place of a command. Its named "
+                    "volumes are replicated too. Requires root.")
+          ->excludes(&program);
+  command
+      .add_flag("--discard-anonymous-volumes", flags.compose.discards_anonymous_volumes,
+                "With --compose: accept anonymous volumes, whose files are lost at each takeover.")
+      ->needs(compose);
 }
 
 void add_address_options(CLI::App& command, volume::HostOptions& host) {
@@ -175,6 +224,7 @@ void add_run_command(CLI::App& app, std::function<int()>& chosen) {
   command.add_flag("--import", flags->host.imports,
                    "Copy the files of DIR into a new volume, verify them, and set the originals "
                    "aside. If DIR is empty, wait until the volume exists.");
+  add_compose_options(command, *program, *flags);
   command.add_flag("--service", flags->is_service,
                    "Run this host as a systemd service, now and at every boot, with --restart and "
                    "a token for this volume alone. Requires root and the Debian package.");

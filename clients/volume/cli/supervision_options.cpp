@@ -43,11 +43,10 @@ std::string lack_of_unit(const std::string& text) {
 }  // namespace
 
 void add_supervision_options(CLI::App& command, CLI::Option& program, Supervision& supervision) {
-  command
-      .add_flag("--restart", supervision.restarts,
-                "Start the command again when it ends, after a pause that grows to a minute. After "
-                "three failures in a row, a standby tries.")
-      ->needs(&program);
+  command.add_flag(
+      "--restart", supervision.restarts,
+      "Start the command again when it ends, after a pause that grows to a minute. After "
+      "three failures in a row, a standby tries.");
   const auto set_health_url = [&supervision](const std::string& url) {
     supervision.health_url = url;
     supervision.restarts = true;
@@ -58,8 +57,7 @@ void add_supervision_options(CLI::App& command, CLI::Option& program, Supervisio
           "As --restart, and also restart the command if this URL has given no status below "
           "400 for 15 s. After each start, it has 15 minutes for the first.")
       ->type_name("URL")
-      ->check(health_url_problem)
-      ->needs(&program);
+      ->check(health_url_problem);
   command
       .add_option("--stop-signal", supervision.stop_signal,
                   "What asks the command to end, in place of SIGTERM.")
@@ -77,8 +75,7 @@ void add_supervision_options(CLI::App& command, CLI::Option& program, Supervisio
       ->type_name("DURATION")
       ->transform(duration_in(DurationUnit::milliseconds))
       ->transform(CLI::Validator(lack_of_unit, ""))
-      ->check(CLI::Range(0U, kLongestStopTimeoutMs).description(""))
-      ->needs(&program);
+      ->check(CLI::Range(0U, kLongestStopTimeoutMs).description(""));
 }
 
 }  // namespace quorate::volume

@@ -10,6 +10,7 @@
 #include "clients/volume/copy/tree_filling.hpp"
 #include "clients/volume/copy/volume_hold.hpp"
 #include "clients/volume/sync/follower.hpp"
+#include "core/util/error_reason.hpp"
 
 namespace quorate::volume {
 namespace {
@@ -74,8 +75,19 @@ Result<void> check_imported_before(const ClusterClient& cluster, const FoundVolu
                   "another name.");
 }
 
+Result<void> gather_if_new(const ClusterClient& cluster, const ImportOptions& options) {
+  if (!options.gather) return {};
+  const Result<FoundVolume> volume = find_volume(cluster, options.name, end_of_patience());
+  if (volume) return volume->state.is_importing ? options.gather() : Result<void>();
+  const ErrorReason reason = volume.error().reason;
+  const bool is_new =
+      reason == ErrorReason::unknown_database || reason == ErrorReason::not_a_volume;
+  return is_new ? options.gather() : fail(volume);
+}
+
 Result<void> store_originals(const ClusterClient& cluster, const ImportOptions& options) {
   if (auto movable = check_can_set_aside(options.directory); !movable) return movable;
+  if (auto gathered = gather_if_new(cluster, options); !gathered) return gathered;
   const Result<SourceTree> source = SourceTree::scan(options.directory);
   if (!source) return fail(source);
   if (auto resting = source->check_at_rest(); !resting) return resting;

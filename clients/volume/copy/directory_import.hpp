@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <filesystem>
+#include <functional>
 #include <string>
 
 #include "clients/cpp/api_client.hpp"
@@ -17,6 +18,8 @@ struct ImportOptions {
   // As for VolumeCache::open(). The caller does not have it open.
   std::filesystem::path cache;
   std::chrono::milliseconds lease;
+  // If given, it is called first, and may add files. A complete volume does without it.
+  std::function<Result<void>()> gather = {};
 };
 
 // Blocks, and owns the volume meanwhile under a lease of its own. No thread outlives the call.

@@ -27,6 +27,8 @@ struct HostOptions {
   std::filesystem::path cache = {};
   mount::Millis lease = mount::kDefaultLease;
   bool imports = false;
+  // See ImportOptions.
+  std::function<Result<void>(const std::filesystem::path& directory)> gather = {};
   // False with `--sync response`.
   bool calls_wait = true;
   RelayOptions relay = {};

@@ -29,10 +29,12 @@ Result<bool> hides_files(const std::filesystem::path& directory) {
 }
 
 ImportOptions import_options_of(const HostOptions& options) {
-  return {.name = options.name,
-          .directory = options.directory,
-          .cache = options.cache,
-          .lease = options.lease};
+  ImportOptions result{.name = options.name,
+                       .directory = options.directory,
+                       .cache = options.cache,
+                       .lease = options.lease};
+  if (options.gather) result.gather = std::bind_front(options.gather, options.directory);
+  return result;
 }
 
 Result<void> check_hides_no_files(const std::filesystem::path& directory) {

@@ -65,7 +65,7 @@ UnitSettings unit_settings_of(const HostOptions& options,
 }  // namespace
 
 Result<void> install_host_service(ApiClient& server, HostOptions options,
-                                  const std::vector<std::string>& arguments) {
+                                  const std::vector<std::string>& arguments, bool runs_containers) {
   const HostUnit unit(options.name);
   if (auto available = unit.check_available(); !available) return available;
   if (options.directory.native().contains('\n'))
@@ -85,8 +85,9 @@ Result<void> install_host_service(ApiClient& server, HostOptions options,
   const Result<HostLogin> login = create_host_login(server, options.name);
   if (!login) return fail(login);
   if (!installed) guard_directory(options.directory);
-  const Result<std::string> report =
-      unit.install(unit_settings_of(options, arguments), login->options);
+  UnitSettings settings = unit_settings_of(options, arguments);
+  settings.precedes_docker = runs_containers;
+  const Result<std::string> report = unit.install(settings, login->options);
   if (!report) return fail(report);
   if (!login->token_id.empty()) {
     if (auto revoked = revoke_host_logins(server, options.name, login->token_id); !revoked)

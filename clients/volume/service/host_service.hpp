@@ -9,6 +9,6 @@ namespace quorate::volume {
 // Does all checks and the import here, where the user sees their errors, and then starts the unit.
 // A second call gives the unit other options. `arguments` are those options, without the cache.
 Result<void> install_host_service(ApiClient& server, HostOptions options,
-                                  const std::vector<std::string>& arguments);
+                                  const std::vector<std::string>& arguments, bool runs_containers);
 
 }  // namespace quorate::volume

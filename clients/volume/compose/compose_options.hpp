@@ -1,0 +1,21 @@
+// What `quorate run --compose` is asked to do, besides the options of any host.
+#pragma once
+
+#include "clients/volume/host/host_options.hpp"
+
+namespace quorate::volume {
+
+struct ComposeOptions {
+  // The user accepts that they are lost at a takeover.
+  bool discards_anonymous_volumes = false;
+};
+
+inline std::unexpected<Error> refuse_anonymous_volume(const std::string& service,
+                                                      const std::string& path) {
+  return fail(ErrorCode::precondition_failed,
+              "The service " + service + " has an anonymous volume at " + path +
+                  ", which a takeover would lose. Mount a named volume there, or add "
+                  "--discard-anonymous-volumes.");
+}
+
+}  // namespace quorate::volume

@@ -1,0 +1,120 @@
+#include "clients/volume/compose/container_cgroups.hpp"
+
+#include <linux/magic.h>
+#include <sys/stat.h>
+#include <sys/vfs.h>
+
+#include <algorithm>
+#include <fstream>
+#include <vector>
+
+#include "core/storage/file.hpp"
+
+namespace quorate::volume {
+namespace {
+
+constexpr const char* kCgroupRoot = "/sys/fs/cgroup";
+constexpr const char* kFenceCgroup = "/sys/fs/cgroup/quorate-fences";
+
+bool write_to_cgroup(const std::filesystem::path& file, std::string_view text) {
+  const File opened(file, O_WRONLY);
+  return opened.is_open() &&
+         ::write(opened.descriptor(), text.data(), text.size()) == std::ssize(text);
+}
+
+bool has_cgroup_line(const std::filesystem::path& file, std::string_view wanted) {
+  std::ifstream lines(file);
+  for (std::string line; std::getline(lines, line);) {
+    if (line == wanted) return true;
+  }
+  return false;
+}
+
+// The driver systemd names it docker-ID.scope, and cgroupfs just ID.
+std::string container_of_cgroup(const std::filesystem::path& cgroup) {
+  const std::string name = cgroup.stem();
+  return name.substr(name.rfind('-') + 1);
+}
+
+bool make_fence_cgroup() {
+  return ::mkdir(kFenceCgroup, S_IRWXU) == 0 || errno == EEXIST;
+}
+
+}  // namespace
+
+Result<void> check_cgroups() {
+  const auto refuse = [](const std::string& what) {
+    return fail(ErrorCode::precondition_failed,
+                "--compose requires " + what + ", to stop containers when the lease ends.");
+  };
+  if (struct statfs system{};
+      ::statfs(kCgroupRoot, &system) != 0 || system.f_type != CGROUP2_SUPER_MAGIC)
+    return refuse(std::string("cgroup v2 at ") + kCgroupRoot);
+  if (!make_fence_cgroup()) return refuse(std::string("write access to ") + kCgroupRoot);
+  if (::access((std::string(kFenceCgroup) + "/cgroup.kill").c_str(), F_OK) != 0)
+    return refuse("Linux 5.14 or later");
+  return {};
+}
+
+bool leave_own_cgroup() {
+  return make_fence_cgroup() && write_to_cgroup(std::string(kFenceCgroup) + "/cgroup.procs", "0");
+}
+
+// Cgroups vanish meanwhile, so an error ends only the search of one directory.
+std::map<std::string, std::filesystem::path> find_cgroups(const ContainerIds& containers) {
+  std::map<std::string, std::filesystem::path> found;
+  std::vector<std::filesystem::path> parents{kCgroupRoot};
+  while (!parents.empty() && found.size() < containers.size()) {
+    std::error_code error;
+    std::filesystem::directory_iterator each(parents.back(), error);
+    parents.pop_back();
+    for (; !error && each != std::filesystem::directory_iterator(); each.increment(error)) {
+      if (std::error_code gone; !each->is_directory(gone)) continue;
+      if (const std::string id = container_of_cgroup(each->path()); containers.contains(id)) {
+        found[id] = each->path();
+      } else {
+        parents.push_back(each->path());
+      }
+    }
+  }
+  return found;
+}
+
+bool is_in_cgroup(pid_t process) {
+  std::ifstream lines("/proc/" + std::to_string(process) + "/cgroup");
+  for (std::string line; std::getline(lines, line);) {
+    if (line.starts_with("0::")) return !line.ends_with(" (deleted)");
+  }
+  return false;
+}
+
+bool has_processes(const ContainerIds& containers) {
+  return std::ranges::any_of(find_cgroups(containers), [](const auto& each) {
+    return has_cgroup_line(each.second / "cgroup.events", "populated 1");
+  });
+}
+
+void kill_containers(const ContainerIds& containers) {
+  for (const auto& [id, cgroup] : find_cgroups(containers))
+    write_to_cgroup(cgroup / "cgroup.kill", "1");
+}
+
+ContainerIds freeze_containers(const ContainerIds& containers) {
+  ContainerIds frozen;
+  for (const auto& [id, cgroup] : find_cgroups(containers)) {
+    if (has_cgroup_line(cgroup / "cgroup.freeze", "1")) continue;
+    if (write_to_cgroup(cgroup / "cgroup.freeze", "1")) {
+      frozen.insert(id);
+    } else {
+      write_to_cgroup(cgroup / "cgroup.kill", "1");
+    }
+  }
+  return frozen;
+}
+
+void thaw_containers(const ContainerIds& containers) {
+  for (const auto& [id, cgroup] : find_cgroups(containers))
+    write_to_cgroup(cgroup / "cgroup.freeze", "0");
+}
+
+}  // namespace quorate::volume

@@ -1,0 +1,141 @@
+#include "clients/volume/compose/container_fence.hpp"
+
+#include <poll.h>
+#include <sys/prctl.h>
+#include <sys/timerfd.h>
+
+#include <array>
+#include <cstdlib>
+#include <utility>
+
+#include "clients/fuse/child_program.hpp"
+#include "clients/fuse/keeper_messages.hpp"
+#include "clients/fuse/lease_clock.hpp"
+#include "clients/volume/compose/container_cgroups.hpp"
+#include "core/storage/file.hpp"
+
+namespace quorate::volume {
+namespace {
+
+constexpr int kFenceSocket = 3;
+// A container may start while the others are frozen.
+constexpr std::chrono::milliseconds kFenceRefreezePause{50};
+constexpr int kFenceStartTimeMs = 5'000;
+constexpr timeval kMaxFenceSendTime{.tv_sec = 1, .tv_usec = 0};
+
+struct FenceOrder {
+  enum class Kind : std::uint8_t { renew, add, forget };
+
+  Kind kind = Kind::renew;
+  std::chrono::milliseconds lease_end{0};
+  std::array<char, 65> container = {};
+};
+
+class FenceProcess {
+ public:
+  bool is_ready() const { return timer_.is_open(); }
+
+  void run() {
+    for (; read_orders(); wait_for_news()) {
+      if (child::since_boot() >= lease_end_) {
+        frozen_.merge(freeze_containers(containers_));
+      } else {
+        thaw_containers(std::exchange(frozen_, {}));
+      }
+    }
+    kill_containers(containers_);
+  }
+
+ private:
+  // Returns false if the host is gone.
+  bool read_orders() {
+    for (FenceOrder order;;) {
+      const child::Received received = child::receive_message(kFenceSocket, order);
+      if (received != child::Received::message) return received == child::Received::nothing;
+      if (order.kind == FenceOrder::Kind::renew) lease_end_ = order.lease_end;
+      if (order.kind == FenceOrder::Kind::add) containers_.insert(order.container.data());
+      if (order.kind == FenceOrder::Kind::forget) containers_.erase(order.container.data());
+    }
+  }
+
+  void wait_for_news() const {
+    const std::chrono::milliseconds now = child::since_boot();
+    const std::chrono::milliseconds due = now < lease_end_ ? lease_end_ : now + kFenceRefreezePause;
+    const auto seconds = std::chrono::floor<std::chrono::seconds>(due);
+    itimerspec time{};
+    time.it_value.tv_sec = seconds.count();
+    time.it_value.tv_nsec = std::chrono::nanoseconds(due - seconds).count();
+    ::timerfd_settime(timer_.get(), TFD_TIMER_ABSTIME, &time, nullptr);
+    std::array<pollfd, 2> sources{{{kFenceSocket, POLLIN, 0}, {timer_.get(), POLLIN, 0}}};
+    ::poll(sources.data(), sources.size(), -1);
+  }
+
+  const OwnedDescriptor timer_{::timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC)};
+  std::chrono::milliseconds lease_end_{0};
+  ContainerIds containers_;
+  // Those that the user has paused stay so.
+  ContainerIds frozen_;
+};
+
+void send_fence_order(int socket, FenceOrder::Kind kind, const std::string& container) {
+  FenceOrder order{.kind = kind};
+  container.copy(order.container.data(), order.container.size() - 1);
+  if (::send(socket, &order, sizeof(order), MSG_NOSIGNAL) != sizeof(order))
+    ::shutdown(socket, SHUT_RDWR);
+}
+
+}  // namespace
+
+// Under another name, and with all signals blocked, it survives a kill of all that is `quorate`.
+int run_container_fence() {
+  sigset_t all{};
+  ::sigfillset(&all);
+  ::sigprocmask(SIG_SETMASK, &all, nullptr);
+  ::prctl(PR_SET_NAME, "fence");
+  FenceProcess fence;
+  if (!fence.is_ready() || !leave_own_cgroup()) return EXIT_FAILURE;
+  child::send_message(kFenceSocket, true);
+  fence.run();
+  return EXIT_SUCCESS;
+}
+
+Result<void> ContainerFence::start(int fuse_device) {
+  std::array<int, 2> sockets{};
+  if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, sockets.data()) != 0)
+    return file_error("start", "the fence");
+  socket_ = OwnedDescriptor(sockets[0]);
+  ::setsockopt(socket_.get(), SOL_SOCKET, SO_SNDTIMEO, &kMaxFenceSendTime, sizeof(timeval));
+  const Result<void> started =
+      child::start_own_helper({"fence", kFenceArgument}, {sockets[1], fuse_device});
+  ::close(sockets[1]);
+  if (!started) return started;
+  pollfd source{socket_.get(), POLLIN, 0};
+  while (::poll(&source, 1, kFenceStartTimeMs) < 0 && errno == EINTR) continue;
+  if (bool is_ready = false;
+      child::receive_message(socket_.get(), is_ready) == child::Received::message)
+    return {};
+  return fail(ErrorCode::io_error, "The process that fences the containers cannot be started.");
+}
+
+void ContainerFence::renew(std::chrono::milliseconds lease_end) const {
+  child::send_message(socket_.get(), FenceOrder{.lease_end = lease_end}, MSG_DONTWAIT);
+}
+
+void ContainerFence::add(const std::string& container) const {
+  send_fence_order(socket_.get(), FenceOrder::Kind::add, container);
+}
+
+void ContainerFence::forget(const std::string& container) const {
+  send_fence_order(socket_.get(), FenceOrder::Kind::forget, container);
+}
+
+void ContainerFence::end() const {
+  ::shutdown(socket_.get(), SHUT_RDWR);
+}
+
+bool ContainerFence::has_ended() const {
+  bool unused = false;
+  return child::receive_message(socket_.get(), unused) == child::Received::end;
+}
+
+}  // namespace quorate::volume

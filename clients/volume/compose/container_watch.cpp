@@ -1,0 +1,186 @@
+#include "clients/volume/compose/container_watch.hpp"
+
+#include <fmt/format.h>
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <ranges>
+#include <utility>
+
+#include "clients/cpp/api_client.hpp"
+#include "clients/volume/host/path_checks.hpp"
+
+namespace quorate::volume {
+namespace {
+
+// Each request for events ends after this time, which shows that the daemon works.
+constexpr std::chrono::seconds kEventWindow{2};
+constexpr std::chrono::milliseconds kDockerRetryPause{200};
+constexpr std::size_t kMaxEventBytes = 4UL * 1024 * 1024;
+constexpr const char* kEventFilter =
+    R"({"type":["container","volume"],"event":["create","start","die","stop","kill","destroy",)"
+    R"("update","health_status"]})";
+
+std::int64_t unix_ns() {
+  return std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count();
+}
+
+std::string docker_time(std::int64_t time_ns) {
+  return fmt::format("{}.{:09}", time_ns / std::nano::den, time_ns % std::nano::den);
+}
+
+}  // namespace
+
+bool is_defined_in(const ListedContainer& container, const std::filesystem::path& directory) {
+  return container.project_directory.is_absolute() &&
+         leads_into(container.project_directory, directory);
+}
+
+ContainerWatch::ContainerWatch(std::filesystem::path directory)
+    : directory_(std::move(directory)),
+      event_thread_(
+          repeat_in_background([this](const std::stop_token&) { return follow_events(); })),
+      daemon_thread_(
+          repeat_in_background([this](const std::stop_token&) { return await_end_of_daemon(); })) {}
+
+void ContainerWatch::give_to(const ContainerFence* fence) {
+  const MutexLock lock(mutex_);
+  fence_ = fence;
+  if (fence == nullptr) return kill_containers(known_);
+  for (const std::string& id : known_) fence->add(id);
+}
+
+void ContainerWatch::include(std::string project, std::set<std::string> volumes) {
+  const MutexLock lock(mutex_);
+  project_ = std::move(project);
+  volumes_ = std::move(volumes);
+}
+
+Result<std::vector<ListedContainer>> ContainerWatch::list() {
+  Result<std::vector<ListedContainer>> containers = list_containers();
+  if (!containers) return containers;
+  MutexLock first_lock(mutex_);
+  const std::string project = project_;
+  const std::set<std::string> volumes = volumes_;
+  first_lock.unlock();
+  // Following links may block, so the mutex is free.
+  const auto is_in_volume = [&](const ContainerMount& mount) {
+    return mount.volume.empty() ? leads_into(mount.source, directory_)
+                                : volumes.contains(mount.volume);
+  };
+  std::erase_if(*containers, [&](const ListedContainer& each) {
+    return (project.empty() || each.project != project) && !is_defined_in(each, directory_) &&
+           std::ranges::none_of(each.mounts, is_in_volume);
+  });
+  const MutexLock lock(mutex_);
+  for (const ListedContainer& each : *containers) {
+    const bool is_new = known_.insert(each.id).second;
+    if (is_new) ++news_.changes;
+    if (fence_ != nullptr && is_new) fence_->add(each.id);
+    if (fence_ == nullptr && each.is_running && has_processes({each.id})) {
+      kill_containers({each.id});
+      spdlog::warn("Killed the container {}, since this host does not own the volume.", each.name);
+    }
+  }
+  changed_.notify_all();
+  return containers;
+}
+
+ContainerIds ContainerWatch::known() const {
+  const MutexLock lock(mutex_);
+  return known_;
+}
+
+DockerNews ContainerWatch::news() const {
+  const MutexLock lock(mutex_);
+  return news_;
+}
+
+void ContainerWatch::wait_for_change(std::uint64_t changes, SteadyTime deadline) {
+  const MutexLock lock(mutex_);
+  while (news_.changes == changes && changed_.wait_until(mutex_, deadline)) continue;
+}
+
+void ContainerWatch::wake() {
+  const MutexLock lock(mutex_);
+  ++news_.changes;
+  changed_.notify_all();
+}
+
+// Docker replays the events since a given time, so none is missed between two requests.
+SteadyTime ContainerWatch::follow_events() {
+  Result<std::string> lines;
+  // The clock may also have been set back.
+  if (const std::int64_t now_ns = unix_ns(); since_ns_ == 0 || since_ns_ > now_ns) {
+    since_ns_ = now_ns;
+    is_list_due_ = true;
+  }
+  if (is_list_due_) {
+    if (auto listed = list(); !listed) lines = fail(listed);
+  } else {
+    lines = await_events();
+  }
+  is_list_due_ = !lines || !lines->empty();
+  const std::string events = lines.value_or("");
+  for (const auto line : std::views::split(events, '\n'))
+    note_event(JsonTree::parse(std::string_view(line), nullptr, false));
+  const SteadyTime now = SteadyTime::clock::now();
+  const std::string problem = lines ? "" : lines.error().message;
+  const MutexLock lock(mutex_);
+  if (lines) news_.heard_at = now;
+  if (std::exchange(news_.problem, problem).empty() != problem.empty()) {
+    ++news_.changes;
+    changed_.notify_all();
+  }
+  return lines ? now : now + kDockerRetryPause;
+}
+
+// Short requests can miss a restart, because systemd holds them until the next daemon runs. So this
+// one has no end of its own.
+SteadyTime ContainerWatch::await_end_of_daemon() {
+  [[maybe_unused]] const Result<JsonTree> ended =
+      ask_docker({.path = "/events?filters=" + url_encoded(R"({"type":["daemon"]})"),
+                  .time = {},
+                  .take_body = [](std::string_view) { return true; }});
+  const MutexLock lock(mutex_);
+  ++news_.interruptions;
+  ++news_.changes;
+  changed_.notify_all();
+  return SteadyTime::clock::now() + kDockerRetryPause;
+}
+
+Result<std::string> ContainerWatch::await_events() const {
+  const std::int64_t until_ns = unix_ns() + std::chrono::nanoseconds(kEventWindow).count();
+  std::string lines;
+  const Result<JsonTree> ended = ask_docker(
+      {.path = "/events?since=" + docker_time(since_ns_) + "&until=" + docker_time(until_ns) +
+               "&filters=" + url_encoded(kEventFilter),
+       .time = kEventWindow + kDockerPatience,
+       .take_body = [&lines](std::string_view bytes) {
+         lines += bytes;
+         return !lines.ends_with('\n') && lines.size() < kMaxEventBytes;
+       }});
+  if (!lines.empty()) return lines;
+  if (!ended) return fail(ended);
+  const bool is_early = unix_ns() < until_ns - std::chrono::nanoseconds(kEventWindow).count() / 4;
+  if (is_early) return fail(ErrorCode::node_unavailable, "Docker is stopping.");
+  return lines;
+}
+
+void ContainerWatch::note_event(const JsonTree& event) {
+  since_ns_ = std::max(since_ns_, json_number(event, "timeNano", -1) + 1);
+  const JsonTree& actor = json_field(event, "Actor");
+  const std::string id = json_text(actor, "ID");
+  const std::string action = json_text(event, "Action");
+  const std::string signal = json_text(json_field(actor, "Attributes"), "signal");
+  const MutexLock lock(mutex_);
+  if (!known_.contains(id) && !volumes_.contains(id)) return;
+  // Other signals may only ask for a reload.
+  if (action == "stop" || (action == "kill" && signal == "9")) news_.stopped.insert(id);
+  if (action == "start" || action == "destroy") news_.stopped.erase(id);
+  if (action == "destroy" && known_.erase(id) != 0 && fence_ != nullptr) fence_->forget(id);
+  ++news_.changes;
+  changed_.notify_all();
+}
+
+}  // namespace quorate::volume

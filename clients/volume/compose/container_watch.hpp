@@ -1,0 +1,74 @@
+// Follows Docker's events, to know the containers that belong to a volume: those of its project,
+// and any other with a mount in it. While the host is the owner, it gives them to the fence, before
+// they start. At all other times, it kills those that run.
+//
+// Threads: two of its own. Any may call it. It lives as long as the process.
+#pragma once
+
+#include <thread>
+
+#include "clients/volume/compose/container_cgroups.hpp"
+#include "clients/volume/compose/container_fence.hpp"
+#include "clients/volume/compose/containers.hpp"
+#include "core/util/checked_mutex.hpp"
+#include "core/util/waiting.hpp"
+
+namespace quorate::volume {
+
+struct DockerNews {
+  // Grows with each event that concerns the volume.
+  std::uint64_t changes = 0;
+  // Grows when the daemon has ended, however soon it is back.
+  std::uint64_t interruptions = 0;
+  // Those that a user has stopped or killed, and not started since.
+  ContainerIds stopped = {};
+  // Empty while Docker responds.
+  std::string problem = {};
+  SteadyTime heard_at = SteadyTime::clock::now();
+};
+
+// Whether Compose has created it from a definition in the directory.
+bool is_defined_in(const ListedContainer& container, const std::filesystem::path& directory);
+
+class ContainerWatch {
+ public:
+  // The directory is canonical.
+  explicit ContainerWatch(std::filesystem::path directory);
+
+  // The fence outlives it. Null makes it kill the containers again, at once.
+  void give_to(const ContainerFence* fence) EXCLUDES(mutex_);
+  // Further containers that belong to the volume: by their project, or by a Docker volume.
+  void include(std::string project, std::set<std::string> volumes) EXCLUDES(mutex_);
+
+  // Asks Docker, and returns those that belong to the volume. They are fenced or killed by then.
+  Result<std::vector<ListedContainer>> list() EXCLUDES(mutex_);
+  // All that it knows of. Does not block.
+  ContainerIds known() const EXCLUDES(mutex_);
+  DockerNews news() const EXCLUDES(mutex_);
+  // Returns early once `changes` has grown, or after wake().
+  void wait_for_change(std::uint64_t changes, SteadyTime deadline) EXCLUDES(mutex_);
+  void wake() EXCLUDES(mutex_);
+
+ private:
+  SteadyTime follow_events() EXCLUDES(mutex_);
+  SteadyTime await_end_of_daemon() EXCLUDES(mutex_);
+  // Returns the lines of the first events after `since_ns_`, or nothing after a while.
+  Result<std::string> await_events() const;
+  void note_event(const JsonTree& event) EXCLUDES(mutex_);
+
+  const std::filesystem::path directory_;
+  // Only the thread of the events uses these two. The first is a Unix time.
+  std::int64_t since_ns_ = 0;
+  bool is_list_due_ = true;
+  mutable Mutex mutex_;
+  ConditionVariable changed_;
+  const ContainerFence* fence_ GUARDED_BY(mutex_) = nullptr;
+  std::string project_ GUARDED_BY(mutex_);
+  std::set<std::string> volumes_ GUARDED_BY(mutex_);
+  ContainerIds known_ GUARDED_BY(mutex_);
+  DockerNews news_ GUARDED_BY(mutex_);
+  std::jthread event_thread_;
+  std::jthread daemon_thread_;
+};
+
+}  // namespace quorate::volume

@@ -1,0 +1,71 @@
+// What Docker says about containers, and the few changes that a host makes to them.
+//
+// Threads: any. Calls block. Errors: those of docker_api.hpp.
+#pragma once
+
+#include <filesystem>
+#include <string>
+#include <vector>
+
+#include "clients/volume/compose/docker_api.hpp"
+
+namespace quorate::volume {
+
+inline constexpr const char* kProjectLabel = "com.docker.compose.project";
+
+struct ContainerMount {
+  // Empty for a bind.
+  std::string volume;
+  std::string source;
+  std::string destination;
+
+  bool is_anonymous() const;
+};
+
+// As the list of all containers has it. Docker gives that also while one of them is busy.
+struct ListedContainer {
+  std::string id;
+  std::string name;
+  // These three are empty unless Compose has created it.
+  std::string project;
+  std::string service;
+  std::filesystem::path project_directory;
+  // Of `docker compose run`.
+  bool is_one_off = false;
+  // Also if it is paused, or about to be restarted.
+  bool is_running = false;
+  std::string image_id;
+  std::vector<ContainerMount> mounts;
+
+  bool is_service() const { return !service.empty() && !is_one_off; }
+  bool uses_volume(const std::string& volume) const;
+};
+
+struct Container : ListedContainer {
+  // As its definition names it.
+  std::string image;
+  pid_t process = 0;
+  bool has_started = false;
+  std::string started_at;
+  int exit_code = 0;
+  // "starting", "healthy", "unhealthy", or else it has no check.
+  std::string health;
+  std::int64_t failed_checks = 0;
+  std::string restart_policy;
+  std::chrono::seconds stop_timeout{0};
+  // Other machines can reach it.
+  bool is_exposed = false;
+};
+
+Result<std::vector<ListedContainer>> list_containers();
+// Omits those that are gone.
+Result<std::vector<Container>> inspect_containers(const std::vector<ListedContainer>& listed);
+
+// Does nothing if it has no policy.
+Result<void> switch_off_restarts(const Container& container);
+// `action` is stop or restart. Both give it its stop timeout.
+Result<void> signal_container(const Container& container, const std::string& action);
+// Kills it first. Its named volumes stay.
+Result<void> remove_container(const ListedContainer& container, bool with_anonymous_volumes);
+
+}  // namespace quorate::volume

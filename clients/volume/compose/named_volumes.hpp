@@ -1,0 +1,47 @@
+// A project's named volumes are Docker volumes that bind DIR/.volumes/KEY. So the definition stays
+// as it is, and Docker still fills an empty one from the image.
+//
+// Threads: any. Calls block. Errors: those of Docker, and of ProjectDirectory.
+#pragma once
+
+#include "clients/volume/compose/project_directory.hpp"
+
+namespace quorate::volume {
+
+inline constexpr const char* kVolumesDirectory = ".volumes";
+
+struct DockerVolume {
+  enum class Kind : std::uint8_t {
+    missing,
+    // It binds a path in the project's directory.
+    replicated,
+    // Docker keeps its files in its own directory.
+    ordinary,
+    // A driver or its options put them elsewhere.
+    elsewhere,
+  };
+
+  static Result<DockerVolume> find(const std::string& name, const std::filesystem::path& directory);
+
+  std::string name;
+  Kind kind = Kind::missing;
+  // Empty unless Compose has created it.
+  std::string project = {};
+  // Where an ordinary one has its files.
+  std::filesystem::path files = {};
+};
+
+// The error for one that is in the way of a replicated one.
+std::unexpected<Error> volume_in_the_way(const std::string& name);
+
+// Creates the directory too. Has no effect on Docker if it has a volume of that name.
+Result<void> create_bound_volume(const ProjectDirectory& directory, const std::string& project,
+                                 const std::string& name, const std::string& key);
+// Fails if a container has it. The files of a bound one stay.
+Result<void> remove_docker_volume(const std::string& name);
+
+// Copies an ordinary one that nothing writes to, compares the copy, and flushes it. Neither path is
+// in a mounted volume. An equal copy that is there already is kept.
+Result<void> copy_docker_volume(const DockerVolume& volume, const std::filesystem::path& copy);
+
+}  // namespace quorate::volume

@@ -1,0 +1,147 @@
+#include "clients/volume/compose/project_directory.hpp"
+
+#include <algorithm>
+#include <sstream>
+
+#include "clients/fuse/child_program.hpp"
+
+namespace quorate::volume {
+namespace {
+
+// That of Debian 13, and the oldest that is tested.
+constexpr std::pair kOldestCompose{2, 26};
+// It may pull or build images, or wait for a service to finish.
+constexpr std::chrono::hours kMaxComposeTime{1};
+// Without such a file, Compose would take one from a directory above.
+constexpr const char* kFindDefinition = R"(
+for name in compose.yaml compose.yml docker-compose.yaml docker-compose.yml; do
+  [ ! -e "$name" ] || exit 0
+done
+grep -qs COMPOSE_FILE .env && exit
+echo "There is no compose.yaml in $PWD." >&2
+exit 1)";
+
+// The user's context may name another daemon.
+std::vector<std::string> docker_command(std::vector<std::string> words) {
+  words.insert(words.begin(), {"docker", "--host", docker_address()});
+  return words;
+}
+
+ServiceDefinition service_definition_in(const JsonTree& json) {
+  ServiceDefinition service;
+  service.image = json_text(json, "image");
+  for (const JsonTree& mount : json_field(json, "volumes")) {
+    const std::string type = json_text(mount, "type");
+    const std::string source = json_text(mount, "source");
+    service.targets.insert(json_text(mount, "target"));
+    if (type == "bind") service.bound_paths.insert(source);
+    if (type == "volume" && source.empty())
+      service.anonymous_targets.insert(json_text(mount, "target"));
+  }
+  for (const JsonTree& mount : json_field(json, "tmpfs")) {
+    const std::string text = mount.is_string() ? mount.get<std::string>() : "";
+    service.targets.insert(text.substr(0, text.find(':')));
+  }
+  return service;
+}
+
+bool is_kept_by_docker(const JsonTree& volume) {
+  const std::string driver = json_text(volume, "driver");
+  return json_field(volume, "external") != true && (driver.empty() || driver == "local") &&
+         json_field(volume, "driver_opts").empty();
+}
+
+}  // namespace
+
+Result<void> check_compose_version() {
+  const std::string needed = "--compose requires Docker with Compose " +
+                             std::to_string(kOldestCompose.first) + "." +
+                             std::to_string(kOldestCompose.second) + " or later";
+  const Result<std::string> printed =
+      child::run_program({.words = docker_command({"compose", "version", "--short"})});
+  if (!printed) {
+    const bool has_docker = child::run_program({.words = {"docker", "--version"}}).has_value();
+    return fail(ErrorCode::precondition_failed,
+                needed + (has_docker ? ", but `docker compose version` fails. Install the plugin."
+                                     : ", but the program docker is missing."));
+  }
+  const std::string text = printed->substr(0, printed->find('\n'));
+  std::pair version{0, 0};
+  char dot = 0;
+  std::istringstream(text.substr(text.starts_with('v') ? 1 : 0)) >> version.first >> dot >>
+      version.second;
+  // Some builds only say "dev". An old one would refuse our options.
+  if (dot != '.' || version >= kOldestCompose) return {};
+  return fail(ErrorCode::precondition_failed, needed + ", but this machine has " + text + ".");
+}
+
+Result<std::string> ProjectDirectory::run(std::vector<std::string> words,
+                                          const std::string& input) const {
+  words.insert(words.begin(), {"sh", "-c", R"(cd "$0" && exec "$@")", path_});
+  return child::run_program({.words = std::move(words),
+                             .input = input,
+                             .time = kMaxComposeTime,
+                             .is_unwanted = is_unwanted_});
+}
+
+Result<ProjectDefinition> ProjectDirectory::load_definition() const {
+  if (auto found = run({"sh", "-c", kFindDefinition}); !found) return fail(found);
+  const Result<std::string> printed =
+      run(docker_command({"compose", "config", "--format", "json"}));
+  if (!printed) return fail(printed);
+  ProjectDefinition project;
+  project.whole = JsonTree::parse(*printed, nullptr, false);
+  project.name = json_text(project.whole, "name");
+  for (const auto& [name, service] : json_field(project.whole, "services").items())
+    project.services[name] = service_definition_in(service);
+  if (project.name.empty() || project.services.empty())
+    return fail(ErrorCode::io_error,
+                "`docker compose config` shows no service in " + path_.string() + ".");
+  for (const auto& [key, volume] : json_field(project.whole, "volumes").items()) {
+    if (!is_kept_by_docker(volume)) continue;
+    // It becomes the name of a directory.
+    if (key.contains('/') || key == "." || key == ".." || json_text(volume, "name").empty())
+      return fail(ErrorCode::io_error, "The volume " + key + " cannot be replicated. Rename it.");
+    project.volumes[json_text(volume, "name")] = key;
+  }
+  return project;
+}
+
+Result<void> ProjectDirectory::compose(std::vector<std::string> words,
+                                       const std::string& definition) const {
+  if (!definition.empty())
+    words.insert(words.begin(), {"--project-directory", path_, "--file", "-"});
+  words.insert(words.begin(), {"compose", "--progress", "quiet"});
+  if (auto done = run(docker_command(std::move(words)), definition); !done) return fail(done);
+  return {};
+}
+
+// Compose then knows the project by its containers' labels.
+Result<void> ProjectDirectory::stop(const std::string& project) const {
+  return ProjectDirectory("/", is_unwanted_).compose({"--project-name", project, "stop"}, {});
+}
+
+Result<void> ProjectDirectory::pull(const std::string& image) const {
+  const Result<std::string> pulled =
+      ProjectDirectory("/", is_unwanted_).run(docker_command({"pull", "--quiet", "--", image}));
+  if (pulled) return {};
+  return fail(ErrorCode::io_error, "Cannot pull " + image + ": " + pulled.error().message);
+}
+
+Result<std::string> ProjectDirectory::read_file(const std::string& name) const {
+  return run({"sh", "-c", R"([ ! -e "$0" ] || cat "$0")", name});
+}
+
+Result<void> ProjectDirectory::replace_file(const std::string& name,
+                                            const std::string& text) const {
+  const Result<std::string> replaced =
+      run({"sh", "-c", R"(rm -f "$0.new" && cat >"$0.new" && mv -T "$0.new" "$0")", name}, text);
+  return replaced ? Result<void>() : fail(replaced);
+}
+
+Result<void> ProjectDirectory::create_directory(const std::string& name) const {
+  const Result<std::string> created = run({"sh", "-c", R"(umask 022 && mkdir -p "$0")", name});
+  return created ? Result<void>() : fail(created);
+}
+
+}  // namespace quorate::volume

@@ -1,0 +1,214 @@
+#include "clients/volume/compose/project_run.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <tuple>
+#include <utility>
+
+#include "clients/fuse/lease_clock.hpp"
+
+namespace quorate::volume {
+namespace {
+
+using RunState = ApplicationReport::State;
+
+constexpr std::chrono::seconds kSettledRoundPause{1};
+constexpr std::chrono::milliseconds kUnsettledRoundPause{250};
+// The user is mending the files, and waits for the result.
+constexpr std::chrono::seconds kBadFilesPause{3};
+constexpr std::chrono::seconds kPrunePause{10};
+// For Compose itself, besides the containers' own times.
+constexpr std::chrono::seconds kComposeStopTime{10};
+// After this long without Docker, a container could have started unseen, or cannot be restarted.
+constexpr std::chrono::seconds kMaxDockerSilence{10};
+
+}  // namespace
+
+ProjectRun::ProjectRun(const HostOptions& host, const ComposeOptions& options,
+                       ContainerWatch& watch, WorkloadSurroundings surroundings,
+                       FailureStreak failures)
+    : host_(host),
+      watch_(watch),
+      surroundings_(std::move(surroundings)),
+      setup_(host, options, watch),
+      admission_(host, options, watch),
+      states_(host.supervision.restarts, surroundings_.can_work),
+      status_{.failures = failures},
+      job_([&watch] { watch.wake(); }) {}
+
+SteadyTime ProjectRun::round(bool must_stop) {
+  const bool is_stop_due = (must_stop || is_leaving_) && phase_ != Phase::stopping;
+  if (is_stop_due) job_.cancel();
+  if (const std::optional<Result<void>> result = job_.take_result(); result && !is_stop_due)
+    end_job(*result);
+  const DockerNews news = watch_.news();
+  if (is_stop_due && !job_.is_running()) begin_stop();
+  if (!news.problem.empty()) {
+    bear_silence(news);
+    return SteadyTime::clock::now() + kSettledRoundPause;
+  }
+  if (changes_ != news.changes || is_unsettled_) {
+    Result<std::vector<Container>> surveyed = admission_.survey();
+    if (!surveyed) {
+      // Docker does not describe a container while it starts or stops it.
+      if (!job_.is_running()) report(RunState::unhealthy, surveyed.error().message);
+      changes_.reset();
+      return SteadyTime::clock::now() + kUnsettledRoundPause;
+    }
+    containers_ = std::move(*surveyed);
+    changes_ = news.changes;
+    std::chrono::milliseconds stop_time = kComposeStopTime;
+    for (const Container& each : containers_) stop_time += each.stop_timeout;
+    status_.stop_timeout = std::max(stop_time, kDefaultStopTimeout);
+  }
+  if (!is_stop_due) advance(news);
+  const SteadyTime now = SteadyTime::clock::now();
+  const SteadyTime due =
+      now + (is_unsettled_ || is_leaving_ ? kUnsettledRoundPause : kSettledRoundPause);
+  return retry_at_ > now ? std::min(due, retry_at_) : due;
+}
+
+void ProjectRun::begin(Phase phase, std::function<Result<void>(const ProjectDirectory&)> work) {
+  phase_ = phase;
+  health_.reset();
+  job_.start([this, work = std::move(work)](const BackgroundJob::IsUnwanted& is_unwanted) {
+    return work(ProjectDirectory(host_.directory, is_unwanted));
+  });
+}
+
+void ProjectRun::end_job(const Result<void>& result) {
+  changes_.reset();
+  if (phase_ == Phase::stopping) {
+    status_.gives_up = is_leaving_;
+  } else if (!result) {
+    has_bad_files_ = result.error().code == ErrorCode::corrupt;
+    note_failure(Phase::down, result.error().message, EXIT_FAILURE);
+  } else if (phase_ == Phase::creating) {
+    admission_.adopt(setup_.project());
+    note_ = setup_.project().note;
+    phase_ = Phase::created;
+  } else {
+    spdlog::info("The project runs.");
+    // A corrected mistake is no series of failures.
+    if (std::exchange(has_bad_files_, false)) status_.failures = {};
+    phase_ = Phase::running;
+    sound_since_ = SteadyTime::clock::now();
+    if (const std::string& url = host_.supervision.health_url; !url.empty())
+      health_ = std::make_unique<HealthCheck>(url, surroundings_.can_work);
+  }
+}
+
+void ProjectRun::advance(const DockerNews& news) {
+  if (job_.is_running() || phase_ == Phase::stopping) return;
+  // A daemon that restarts stops all containers, as if a user had done that.
+  if (std::exchange(interruptions_, news.interruptions) != news.interruptions) phase_ = Phase::down;
+  if (phase_ == Phase::down) {
+    if (!may_retry()) return;
+    if (!has_bad_files_) report(RunState::starting, status_.problem);
+    begin(Phase::creating,
+          [this](const ProjectDirectory& directory) { return setup_.create(directory); });
+  } else if (!admission_.objection().empty()) {
+    has_bad_files_ = true;
+    note_failure(Phase::down, admission_.objection(), EXIT_FAILURE);
+  } else if (phase_ == Phase::created) {
+    begin(Phase::starting, [this](const ProjectDirectory& directory) {
+      return directory.compose({"up", "--detach", "--no-build", "--pull", "never"},
+                               setup_.project().pinned_definition);
+    });
+  } else {
+    supervise(news);
+  }
+}
+
+void ProjectRun::supervise(const DockerNews& news) {
+  const SteadyTime now = SteadyTime::clock::now();
+  ProjectState project = states_.judge(admission_.record(), containers_, news.stopped, now);
+  is_unsettled_ = project.is_unsettled;
+  if (health_ && project.state == RunState::running) {
+    const HealthRecord checks = health_->record();
+    if (!checks.has_passed()) project.state = RunState::starting;
+    if (checks.is_in_doubt()) project.state = RunState::unhealthy;
+    if (project.state != RunState::running) project.problem = health_->failure();
+    if (checks.is_unhealthy())
+      std::ranges::copy_if(
+          containers_, std::back_inserter(project.failed),
+          [](const Container& each) { return each.is_service() && each.is_running; });
+  }
+  if (project.lacks_container && now >= prune_due_) {
+    prune_due_ = now + kPrunePause;
+    [[maybe_unused]] const Result<void> pruned = admission_.prune(containers_);
+  }
+  if (project.failed.empty()) {
+    phase_ = Phase::running;
+    if (project.state != RunState::running) sound_since_ = now;
+    if (now - sound_since_ >= FailureStreak::kLongestPause) status_.failures = {};
+    report(project.state, project.problem.empty() ? note_ : project.problem);
+  } else if (phase_ == Phase::running) {
+    note_failure(Phase::failing, project.problem, project.exit_code);
+  } else if (may_retry()) {
+    begin(Phase::restarting, [failed = project.failed](const ProjectDirectory&) -> Result<void> {
+      for (const Container& each : failed) {
+        if (auto restarted = signal_container(each, "restart"); !restarted) return restarted;
+      }
+      return {};
+    });
+  }
+}
+
+// The containers that it knows stay fenced. So without a successor, they continue.
+void ProjectRun::bear_silence(const DockerNews& news) {
+  const bool is_running = has_processes(watch_.known());
+  report(is_running ? RunState::running : RunState::exited, news.problem);
+  const bool is_long = SteadyTime::clock::now() - news.heard_at >= kMaxDockerSilence;
+  if (status_.gives_up || (is_running && !is_long) || !surroundings_.has_successor()) return;
+  spdlog::warn("{} Leaving the volume to a standby.", news.problem);
+  status_.gives_up = true;
+}
+
+void ProjectRun::note_failure(Phase next, std::string problem, std::uint8_t exit_code) {
+  const SteadyTime now = SteadyTime::clock::now();
+  FailureStreak& failures = status_.failures;
+  failures.add(child::since_boot(), {}, exit_code);
+  phase_ = next;
+  sound_since_ = now;
+  retry_at_ =
+      now + (has_bad_files_ ? std::min<FailureStreak::Millis>(failures.pause(), kBadFilesPause)
+                            : failures.pause());
+  if (!has_bad_files_ || problem != status_.problem)
+    spdlog::warn("{} Failures in a row on this host: {}.", problem, failures.count());
+  report(RunState::exited, std::move(problem));
+}
+
+bool ProjectRun::may_retry() {
+  if (SteadyTime::clock::now() < retry_at_) return false;
+  const bool has_failed_here = std::exchange(retry_at_, {}) != SteadyTime();
+  is_leaving_ = has_failed_here && !has_bad_files_ && status_.failures.ends_turn() &&
+                surroundings_.has_successor();
+  if (is_leaving_) spdlog::warn("Leaving the volume, so that another host tries the project.");
+  return !is_leaving_;
+}
+
+void ProjectRun::begin_stop() {
+  begin(Phase::stopping, [this,
+                          project = admission_.record().name](const ProjectDirectory& directory) {
+    if (!project.empty()) std::ignore = directory.stop(project);
+    // Compose may have failed, and others may use the volume too.
+    const Result<std::vector<ListedContainer>> listed = watch_.list();
+    const Result<std::vector<Container>> rest = listed ? inspect_containers(*listed) : fail(listed);
+    for (const Container& each : rest.value_or(std::vector<Container>())) {
+      if (each.is_running) std::ignore = signal_container(each, "stop");
+    }
+    return Result<void>();
+  });
+}
+
+void ProjectRun::report(RunState state, std::string problem) {
+  status_.report = {.state = state,
+                    .exit_code = status_.failures.last_exit_code(),
+                    .failures = status_.failures.count()};
+  status_.problem = std::move(problem);
+}
+
+}  // namespace quorate::volume

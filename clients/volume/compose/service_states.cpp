@@ -1,0 +1,103 @@
+#include "clients/volume/compose/service_states.hpp"
+
+#include <algorithm>
+
+namespace quorate::volume {
+namespace {
+
+using ServiceState = ApplicationReport::State;
+
+// Docker tells that a user has stopped a container only after it has told of the exit.
+constexpr std::chrono::milliseconds kStopEventTime{500};
+// If this process was paused, the rest of that time does not count.
+constexpr HealthRecord::Millis kMaxJudgedTime{3'000};
+
+void note_state(ProjectState& project, ServiceState state, const std::string& service,
+                const std::string& what) {
+  const auto severity = [](ServiceState each) {
+    return each == ServiceState::running ? ServiceState::none : each;
+  };
+  if (severity(state) <= severity(project.state)) return;
+  project.state = state;
+  project.problem = "The service " + service + " " + what;
+}
+
+}  // namespace
+
+ProjectState ServiceStates::judge(const ProjectRecord& record,
+                                  const std::vector<Container>& containers,
+                                  const ContainerIds& stopped, SteadyTime now) {
+  const auto time = std::chrono::floor<HealthRecord::Millis>(now - judged_at_.value_or(now));
+  judged_at_ = now;
+  ProjectState project;
+  std::map<std::string, Run> runs;
+  std::set<std::string> services;
+  bool is_any_running = false;
+  for (const Container& each : containers) {
+    if (!each.is_service() || each.project != record.name) continue;
+    services.insert(each.service);
+    Run& run = runs[each.id + each.started_at] = runs_[each.id + each.started_at];
+    if (!each.is_running && !run.seen_exited_at) run.seen_exited_at = now;
+    if (each.is_running) {
+      judge_running(each, run, std::min(time, kMaxJudgedTime), project);
+    } else if (now < *run.seen_exited_at + kStopEventTime) {
+      project.is_unsettled = true;
+    } else {
+      judge_ended(each, stopped.contains(each.id), project);
+    }
+    is_any_running |= each.is_running;
+  }
+  runs_ = std::move(runs);
+  for (const auto& [name, service] : record.services) {
+    if (services.contains(name)) continue;
+    project.lacks_container = true;
+    if (!finished_services_.contains(name))
+      note_state(project, ServiceState::exited, name, "has no container.");
+  }
+  if (!is_any_running && project.state == ServiceState::running && !project.is_unsettled) {
+    project.state = ServiceState::exited;
+    project.problem = "All of its services have finished.";
+  }
+  return project;
+}
+
+void ServiceStates::judge_running(const Container& container, Run& run, HealthRecord::Millis time,
+                                  ProjectState& project) const {
+  using Check = HealthRecord::Check;
+  if (container.health == "starting")
+    note_state(project, ServiceState::starting, container.service,
+               "has not passed its health check yet.");
+  if (container.health == "healthy") {
+    run.health.add(Check::passed, time);
+    run.excused_checks = 0;
+  }
+  if (container.health != "unhealthy") return;
+  note_state(project, ServiceState::unhealthy, container.service, "is unhealthy.");
+  project.is_unsettled = true;
+  // One more check may be under way.
+  if (!can_work_()) run.excused_checks = container.failed_checks + 1;
+  run.health.add(container.failed_checks > run.excused_checks ? Check::failed : Check::excused,
+                 time);
+  if (run.health.is_unhealthy()) project.failed.push_back(container);
+}
+
+void ServiceStates::judge_ended(const Container& container, bool is_stopped,
+                                ProjectState& project) {
+  const std::string& service = container.service;
+  if (is_stopped || !container.has_started) {
+    return note_state(project, ServiceState::exited, service,
+                      is_stopped ? "has been stopped." : "has not been started.");
+  }
+  const std::string& policy = container.restart_policy;
+  if (container.exit_code == 0 && (policy.empty() || policy == "on-failure")) {
+    finished_services_.insert(service);
+    return;
+  }
+  finished_services_.erase(service);
+  note_state(project, ServiceState::exited, service,
+             "has exited with " + std::to_string(container.exit_code) + ".");
+  project.exit_code = static_cast<std::uint8_t>(container.exit_code);
+  if (restarts_all_ || !policy.empty()) project.failed.push_back(container);
+}
+
+}  // namespace quorate::volume
