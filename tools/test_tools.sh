@@ -21,6 +21,7 @@ readonly APSW=3.55.0.0 BETTER_SQLITE3=13.2.0 NODE_FOR_BETTER_SQLITE3=22
 readonly DJANGO=5.2.20 CHROMA=1.5.9 GITEA=1.25.5 POCKETBASE=0.36.8
 readonly TRAC=(trac==1.6 jinja2==3.1.6 setuptools==80.9.0 legacy-cgi==2.6.3)  # it needs the modules pkg_resources and cgi
 readonly SQLCIPHER3=0.6.4 APSW_SQLITE3MC=3.54.0.0
+readonly NEWEST_COMPOSE=5.5.1
 readonly HATCHLING=1.27.0 ACTIONLINT=1.7.12
 readonly MATPLOTLIB=3.10.3  # Debian 12's own needs a Boost that conflicts with 1.83
 
@@ -244,6 +245,27 @@ install_machine_system() {
   install_tool machine "$(cat tests/harness/machines/system.sh - <<<"$dependencies" | sha256sum | cut -c 1-16)" get_machine
 }
 
+# Debian 12 has only Compose 1. The program in Debian 13's package runs there too.
+get_oldest_compose() {
+  local options=(-o "Dir::Etc::SourceList=$1/sources.list" -o Dir::Etc::SourceParts=- -o "Dir::State::Lists=$1/lists"
+    -o "Dir::Cache=$1/lists" -o APT::Sandbox::User=root)
+  mkdir -p "$1/lists/partial"
+  echo "deb http://deb.debian.org/debian trixie main" >"$1/sources.list"
+  apt-get "${options[@]}" update && (cd "$1/lists" && apt-get "${options[@]}" download docker-compose/trixie) &&
+    dpkg-deb --extract "$1"/lists/docker-compose_*.deb "$1/lists/root" &&
+    cp "$1/lists/root/usr/libexec/docker/cli-plugins/docker-compose" "$1" && rm -r "$1/lists"
+}
+
+get_newest_compose() {
+  micromamba create --yes --no-deps --prefix "$1/root" --channel conda-forge "docker-compose=$NEWEST_COMPOSE" &&
+    cp "$(find "$1/root" -name docker-compose -type f -size +1M -print -quit)" "$1" && rm -r "$1/root"
+}
+
+install_compose() {
+  install_tool oldest_compose trixie get_oldest_compose
+  if command -v micromamba >/dev/null; then install_tool newest_compose "$NEWEST_COMPOSE" get_newest_compose; fi
+}
+
 install_prometheus() {
   install_tool prometheus "$(debian_version)" get_prometheus
 }
@@ -270,6 +292,7 @@ install_for_group() {
     machines)
       ((EUID == 0)) || die "the group 'machines' needs root"
       install_packages debootstrap iproute2 procps
+      install_compose
       ;;
     image)
       install_packages buildah debootstrap

@@ -43,7 +43,7 @@ def log_in(machine: Machine, printed: str) -> None:
 def join_command(admin: Machine, script: str = "quorate cluster token") -> str:
     """Returns the command that makes another machine a node. The script prints it, perhaps not at once."""
     [line] = re.findall("quorate cluster join .*", admin.wait_for(script))
-    return f"sudo {line} --service"
+    return f"sudo {line.removesuffix(' --service')} --service"
 
 
 def listens_at(machine: Machine) -> set[str]:

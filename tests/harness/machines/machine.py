@@ -45,6 +45,10 @@ class Machine:
         assert status in (None, done.returncode), self._explain(script, done)
         return done.stdout
 
+    def peek(self, script: str) -> str:
+        """As run(), but it accepts every status, and leaves the transcript alone."""
+        return self._shell(script, PATIENCE_S).stdout
+
     def wait_for(self, script: str, timeout_s: float = PATIENCE_S) -> str:
         """Repeats the script until it succeeds. The transcript shows only the last attempt."""
         __tracebackhide__ = True

@@ -7,7 +7,7 @@ set -euo pipefail
 
 readonly SYSTEM=$1
 packages=(systemd-sysv systemd-container dbus sudo iproute2 iptables iputils-arping ca-certificates curl python3 sqlite3
-  busybox-static docker.io)
+  busybox-static docker.io docker-registry e2fsprogs procps)
 # shellcheck disable=SC1091  # the system's own
 release=$(. /etc/os-release && echo "$VERSION_CODENAME")
 [[ $release == bookworm ]] || packages+=(docker-cli)
@@ -27,7 +27,7 @@ umount "$SYSTEM/proc"
 
 cd "$SYSTEM"
 rm -r usr/sbin/policy-rc.d etc/apt/apt.conf.d/90builder var/lib/apt/lists/* etc/systemd/system/timers.target.wants
-rm -f var/lib/dbus/machine-id
+rm -f var/lib/dbus/machine-id etc/systemd/system/multi-user.target.wants/docker-registry.service
 truncate --size 0 etc/machine-id etc/resolv.conf
 echo 'c /dev/fuse 0666 root root - 10:229' >etc/tmpfiles.d/fuse.conf
 # Docker's overlays cannot lie on the machine's own overlay.

@@ -1,0 +1,166 @@
+"""A Compose project as people have them, a registry for its images, and a client at its address."""
+
+import contextlib
+import http.client
+import subprocess
+import threading
+import time
+import uuid
+
+from tests.harness.machines import Lab, Machine
+from tests.harness.machines.machine import SYSTEM
+from tests.harness.machines.switch import GATEWAY
+from tests.harness.paths import ROOT
+from tests.harness.waiting import PATIENCE_S, eventually
+from tests.machines.steps import STATUS_OF
+from tests.machines.writer import ATTEMPT_S, PAUSE_S, WRITES_OF_PROGRESS, fetch
+
+PAGE, DIRECTORY, ADDRESS, UNIT = "start/compose.md", "/srv/wiki", "10.0.0.50", "quorate-run@wiki"
+IMAGE = f"{GATEWAY}:5000/wiki:latest"
+PLUGIN = "/usr/local/lib/docker/cli-plugins/docker-compose"
+OLDEST_COMPOSE, NEWEST_COMPOSE = (ROOT / f"build/tools/{age}_compose/docker-compose" for age in ("oldest", "newest"))
+# The processes of the containers, as the kernel has them.
+CONTAINER_PROCESSES = "pgrep -f '^/bin/(httpd|sh /tunnel)'"
+
+# It stores an upload in a named volume, and its name in a relative bind. Like most applications, it calls no fsync.
+UPLOAD = """#!/bin/sh
+set -e
+name=$(cat)
+echo "$name" >"/data/$name"
+echo "$name" >>/state/names
+printf 'Content-Type: text/plain\\r\\n\\r\\n%s' "$name"
+"""
+SHOW = """#!/bin/sh
+printf 'Content-Type: text/plain\\r\\n\\r\\n'
+cat /version /state/names /data/*
+"""
+# As some inits do, it refuses to run as any other process.
+TUNNEL = "[ $$ = 1 ] || exit 3; trap exit TERM; while sleep 0.1; do :; done\n"
+DEFINITION = f"""x-image: &image {IMAGE}
+services:
+  web:
+    image: *image
+    command: /bin/httpd -f -p 8000 -h /www
+    restart: unless-stopped
+    stop_signal: SIGKILL
+    ports: ["${{PORT}}:8000"]
+    volumes: [data:/data, ./state:/state]
+    environment: [PRICE=$$5]
+    depends_on:
+      migrate: {{condition: service_completed_successfully}}
+    healthcheck: {{test: [CMD, test, "!", -e, /dev/shm/sick], interval: 1s, retries: 2}}
+  migrate:
+    image: *image
+    user: "0"
+    network_mode: none
+    command: sh -c "touch /state/names && chown -R 1000 /state"
+    volumes: [./state:/state]
+  tunnel:
+    image: *image
+    network_mode: none
+    command: /bin/sh /tunnel
+    restart: always
+volumes:
+  data:
+"""
+
+
+@contextlib.contextmanager
+def registry(lab: Lab, folder):
+    """It is outside the machines, and so survives their faults."""
+    config = folder / "registry.yml"
+    config.write_text(f"version: 0.1\nhttp: {{addr: ':5000'}}\nstorage: {{filesystem: {{rootdirectory: {folder}}}}}\n")
+    server = lab.as_client(lambda: subprocess.Popen(
+        [SYSTEM / "usr/bin/docker-registry", "serve", config], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL))
+    with server.result(PATIENCE_S) as process:
+        try:
+            yield
+        finally:
+            process.kill()
+
+
+def equip(machine: Machine, is_oldest: bool = True, cgroup_driver: str = "systemd") -> None:
+    """Only conda-forge has the newest Compose."""
+    machine.put(PLUGIN, OLDEST_COMPOSE if is_oldest or not NEWEST_COMPOSE.exists() else NEWEST_COMPOSE)
+    machine.put("/etc/docker/daemon.json", f'{{"data-root": "/disk/docker", "insecure-registries": ["{GATEWAY}:5000"], '
+                                           f'"exec-opts": ["native.cgroupdriver={cgroup_driver}"]}}')
+    machine.run(f"chmod +x {PLUGIN}; systemctl restart docker; docker compose version")
+
+
+def publish(machine: Machine, version: str) -> None:
+    """Moves `latest` in the registry. The machine's own Docker keeps neither the tag nor the image."""
+    for path, text in {"www/cgi-bin/upload": UPLOAD, "www/cgi-bin/show": SHOW, "tunnel": TUNNEL}.items():
+        machine.put(f"/root/image/{path}", text)
+    machine.run(f"""cd image; mkdir -p bin; install -d -o 1000 data; echo {version} | tee version >data/seed
+cp /usr/bin/busybox bin; for name in sh cat httpd sleep test touch chown; do ln -sf busybox bin/$name; done
+chmod +x www/cgi-bin/*
+former=$(docker images --quiet {IMAGE})
+tar -c . | docker import -c 'USER 1000' - {IMAGE}; docker push --quiet {IMAGE}; docker rmi {IMAGE}
+[ -z "$former" ] || docker tag $former {IMAGE}""")
+
+
+def start_plain(machine: Machine) -> None:
+    machine.put(f"{DIRECTORY}/compose.yaml", DEFINITION)
+    machine.put(f"{DIRECTORY}/.env", "PORT=80\n")
+    compose(machine, "up -d --wait web tunnel")
+
+
+def compose(machine: Machine, words: str, **options) -> str:
+    return machine.run(f"cd {DIRECTORY}; docker compose --progress quiet {words}", **options)
+
+
+def find_owner(machines: list[Machine]) -> Machine:
+    def owners():
+        found = [each for each in machines if each.peek(f"{STATUS_OF} {UNIT}").startswith(("Mounted", "Continuing"))]
+        return found if len(found) == 1 else None
+    return eventually(owners, poll_s=0.5)[0]
+
+
+def wait_settled(machine: Machine, standbys: int = 2) -> None:
+    """Until the status passes, and all standbys are ready."""
+    machine.wait_for(f"""quorate status >status || {{ cat status; false; }}; cat status
+! grep 'not ready' status || false
+[ $(grep ' wiki ' status | grep -o '(lag' | wc -l) = {standbys + 1} ]""", 2 * PATIENCE_S)
+
+
+class Uploader:
+    """Uploads to the floating address until it is closed, and remembers what was acknowledged."""
+
+    def __init__(self, lab: Lab, *earlier: str) -> None:
+        self._lab, self._names, self._longest_wait_s = lab, list(earlier), 0.0
+        self._is_closed = threading.Event()
+        self._thread = lab.as_client(self._upload)
+
+    def wait_for_progress(self) -> None:
+        before = len(self._names)
+        eventually(lambda: len(self._names) - before >= WRITES_OF_PROGRESS, lambda: "\n".join(
+            each.peek(f"journalctl -n 25 -u {UNIT}; docker ps -a") for each in self._lab.machines))
+
+    def check(self, after: str) -> None:
+        """Each upload has its file and its line."""
+        self.wait_for_progress()
+        names, shown = list(self._names), show(self._lab)
+        assert [name for name in names if shown.count(name) != 2] == []
+        self._lab.note(f"after {after}: all {len(names)} uploads are there, and the client has waited "
+                       f"{self._longest_wait_s:.1f} s")
+        self._longest_wait_s = 0.0
+
+    def close(self) -> None:
+        self._is_closed.set()
+        self._thread.result(PATIENCE_S)
+
+    def _upload(self) -> None:
+        last = time.monotonic()
+        while not self._is_closed.wait(PAUSE_S):
+            name = uuid.uuid4().hex
+            if fetch(http.client.HTTPConnection(ADDRESS, timeout=ATTEMPT_S), "/cgi-bin/upload", name) == name:
+                self._names.append(name)
+                self._longest_wait_s = max(self._longest_wait_s, time.monotonic() - last)
+                last = time.monotonic()
+
+
+def show(lab: Lab, address: str = ADDRESS) -> list[str]:
+    """Returns the image's version, and then the lines of all stored files."""
+    def get():
+        return fetch(http.client.HTTPConnection(address, timeout=PATIENCE_S), "/cgi-bin/show")
+    return lab.as_client(lambda: eventually(get, poll_s=PAUSE_S)).result(2 * PATIENCE_S).split()

@@ -1,0 +1,228 @@
+"""The manual's Compose project on three machines, from bare ones to leaving. The tests build on each other."""
+
+import contextlib
+import re
+
+import pytest
+
+from tests.machines.compose_project import (
+    ADDRESS,
+    CONTAINER_PROCESSES,
+    DEFINITION,
+    DIRECTORY,
+    IMAGE,
+    PAGE,
+    UNIT,
+    Uploader,
+    compose,
+    equip,
+    find_owner,
+    publish,
+    registry,
+    show,
+    start_plain,
+    wait_settled,
+)
+from tests.machines.steps import block, install, wait_status
+
+HAS_ADDRESS = f"ip -o address | grep -F {ADDRESS}/"
+RUNS_NOTHING = f'[ -z "$({CONTAINER_PROCESSES}; {HAS_ADDRESS})" ]'
+WEB_PROCESS = "pgrep -o -f ^/bin/httpd"
+# How each fault of the owner begins and ends. None needs no end.
+FAULTS = {
+    "power cut": (lambda each: each.cut_power(), lambda each: each.power_on()),
+    "reboot": (lambda each: each.reboot(), None),
+    "cut link": (lambda each: each.cut_link(), lambda each: each.restore_link()),
+    "killed host": (f"systemctl kill --signal KILL {UNIT}; sleep 1; ! {CONTAINER_PROCESSES}", None),
+    "stopped Docker": ("systemctl stop docker.socket docker", "systemctl start docker"),
+    "hung Docker": ("pkill -STOP -x dockerd", "pkill -CONT -x dockerd"),
+    "restarted Docker": ("systemctl restart docker", None),
+    "move": ("quorate volume move wiki", None),
+}
+
+
+@pytest.fixture(scope="module")
+def machines(lab, tmp_path_factory):
+    with registry(lab, tmp_path_factory.mktemp("registry")):
+        first, *others = machines = lab.boot(3)
+        equip(first)
+        equip(others[0], is_oldest=False)
+        equip(others[1], cgroup_driver="cgroupfs")
+        publish(first, "one")
+        start_plain(first)
+        first.run("curl -fsS -d before http://localhost/cgi-bin/upload")
+        publish(first, "two")
+        lab.note("from here on, by the manual")
+        for machine in machines:
+            install(machine)
+        joins = re.findall(r"^  (quorate cluster join .*)", first.run(block(PAGE, "cluster init")), re.MULTILINE)
+        for machine, line in zip(others, joins, strict=True):
+            machine.run(f"sudo {line}")
+        compose(first, "stop")
+        for machine in reversed(machines):
+            machine.run(block(PAGE, "--compose --import"))
+        yield machines
+
+
+@pytest.fixture(scope="module")
+def uploader(lab, machines):
+    with contextlib.closing(Uploader(lab, "before")) as uploader:
+        yield uploader
+
+
+@pytest.fixture
+def owner(machines, uploader):
+    wait_settled(machines[0])
+    uploader.wait_for_progress()
+    return find_owner(machines)
+
+
+def act(machine, step):
+    if step:
+        machine.run(step) if isinstance(step, str) else step(machine)
+
+
+def other_than(machine, machines):
+    return [each for each in machines if each != machine]
+
+
+def test_the_project_moves_in_with_its_data_and_its_image(lab, machines, uploader, owner):
+    uploader.check("the import")
+    assert show(lab)[0] == "one" and owner.run(f"cat {DIRECTORY}/compose.yaml") == DEFINITION
+    assert machines[0].run(f"cat {DIRECTORY}.before-quorate/.volumes/data/before") == "before\n"
+    assert set(owner.run("docker inspect -f '{{.HostConfig.RestartPolicy.Name}}' $(docker ps -aq)").split()) == {"no"}
+    for standby in other_than(owner, machines):
+        assert "not permitted" in standby.run(f"touch {DIRECTORY}/file", status=1)
+        standby.run(RUNS_NOTHING)
+
+
+@pytest.mark.parametrize("fault", FAULTS)
+def test_the_owner_fails_and_returns(machines, uploader, owner, fault):
+    begin, end = FAULTS[fault]
+    act(owner, begin)
+    if end:
+        find_owner(other_than(owner, machines))
+        uploader.wait_for_progress()
+    if fault == "cut link":
+        owner.run(f"! {HAS_ADDRESS} && grep -x 1 /sys/fs/cgroup$(sed -n s/^0:://p /proc/$({WEB_PROCESS})/cgroup)/cgroup.freeze")
+    if fault == "hung Docker":
+        owner.run(RUNS_NOTHING)
+    act(owner, end)
+    wait_settled(machines[0])
+    uploader.check(f"a {fault} on {owner.name}")
+    for standby in other_than(find_owner(machines), machines):
+        standby.run(RUNS_NOTHING)
+
+
+def test_a_container_that_docker_starts_on_a_standby_is_ended(machines, uploader, owner):
+    """The host is paused, as if the power had failed before it saw the new containers."""
+    owner.run(f"kill -STOP $(systemctl show -p MainPID --value {UNIT})")
+    owner.run("docker update --restart always wiki-web-1 wiki-tunnel-1")
+    owner.cut_power()
+    find_owner(other_than(owner, machines))
+    owner.power_on()
+    owner.wait_for(f"journalctl -b -u {UNIT} | grep 'Killed the container wiki-tunnel-1'")
+    wait_settled(owner)
+    owner.run(f"{RUNS_NOTHING} && [ -z \"$(ls -A {DIRECTORY})\" ]")
+    uploader.check("a power cut with restart policies")
+
+
+def test_the_same_containers_continue_after_the_cluster_was_away(machines, uploader, owner):
+    process = owner.run(WEB_PROCESS)
+    for machine in machines:
+        machine.run("systemctl kill --signal STOP quorate")
+    wait_status(owner, UNIT, "Frozen")
+    for machine in machines:
+        machine.run("systemctl kill --signal CONT quorate")
+    uploader.check("a pause of all nodes")
+    assert owner.run(WEB_PROCESS) == process
+
+
+@pytest.mark.parametrize("harm", [f"kill -KILL $({WEB_PROCESS})", "docker exec wiki-web-1 touch /dev/shm/sick"],
+                         ids=["crash", "sickness"])
+def test_a_service_that_fails_is_restarted(machines, uploader, owner, harm):
+    process = owner.run(WEB_PROCESS).strip()
+    owner.run(harm)
+    owner.wait_for(f"{WEB_PROCESS} | grep -vx {process}")
+    uploader.check("a failure of the service")
+    # After a second failure on one host, the status would fail for a minute.
+    owner.run("quorate volume move wiki")
+
+
+def test_the_users_own_commands_work(machines, uploader, owner):
+    compose(owner, "stop web")
+    owner.wait_for("! quorate status >status && grep 'The service web has been stopped' status")
+    compose(owner, "restart")
+    uploader.wait_for_progress()
+    compose(owner, "down -v")
+    compose(owner, "up -d", status=None)
+    uploader.check("down -v")
+    wait_settled(owner)
+    assert find_owner(machines) == owner
+
+
+def test_a_new_named_volume_is_replicated_and_what_the_ordinary_one_had_is_kept(machines, uploader, owner):
+    owner.run(f"cd {DIRECTORY}; sed -i 's,restart: always,&\\n    volumes: [more:/data],' compose.yaml; echo '  more:' >>compose.yaml")
+    compose(owner, "up -d", status=None)
+    owner.wait_for("quorate volume ls wiki .volumes/more | grep seed")
+    owner.wait_for("quorate status | grep 'wiki_more was not replicated'; cat /var/cache/quorate/run-wiki/set-aside-*/seed")
+    uploader.check("a new volume")
+
+
+def test_an_invalid_definition_can_be_mended(machines, uploader, owner):
+    owner.run(f"echo 'nonsense: 1' >>{DIRECTORY}/compose.yaml; quorate volume move wiki")
+    successor = find_owner(machines)
+    successor.wait_for("! quorate status >status && grep '4 times in a row.*nonsense' status")
+    successor.run(f"sed -i /nonsense/d {DIRECTORY}/compose.yaml")
+    uploader.check("an invalid definition")
+    assert find_owner(machines) == successor
+
+
+def test_a_standby_that_lacks_an_outside_path_says_so_and_lets_another_go_first(machines, uploader, owner):
+    lacking, ready = other_than(owner, machines)
+    for machine in owner, ready:
+        machine.run("mkdir /media/films")
+    owner.run(f"sed -i 's,more:/data,&\\, /media/films:/films,' {DIRECTORY}/compose.yaml")
+    compose(owner, "up -d")
+    owner.wait_for(f"quorate status | grep '{lacking.name} is not ready. This machine lacks /media/films'")
+    assert f"to {ready.name}" in owner.run("quorate volume move wiki")
+    lacking.run("mkdir /media/films")
+    uploader.check("an outside path")
+
+
+def test_a_restore_takes_back_an_upgrade(lab, machines, uploader, owner):
+    uploader.close()
+    for machine in machines:
+        machine.run("install -d -o quorate /mnt/backups; systemctl restart quorate; quorate node wait")
+    owner.run(block(PAGE, "backup-to"))
+    owner.wait_for("quorate status | grep 'Backup: up to date'")
+    owner.wait_for("quorate volume list | grep ' running'")
+    owner, before = find_owner(machines), show(lab)
+    time = owner.run("sleep 1; date -u +%FT%T.%3NZ; sleep 1").strip()
+    compose(owner, "pull")
+    compose(owner, "up -d")
+    owner.wait_for(f"curl -fsS -d after http://{ADDRESS}/cgi-bin/upload")
+    publish(owner, "three")
+    # Another project there has the tag, so the takeover must leave that alone.
+    successor = other_than(owner, machines)[0]
+    successor.run(f"docker pull -q {IMAGE}; docker create --name other {IMAGE} cat /version")
+    owner.run(f"quorate volume move wiki --to {successor.name}")
+    assert show(lab)[0] == "two" and "after" in show(lab)
+    assert successor.run(f"docker run --rm {IMAGE} cat /version; docker exec wiki-web-1 sh -c 'echo $PRICE'") == "three\n$5\n"
+    successor.run("docker rm other")
+    # The machines share no directory, so only the leader has the backup.
+    machines[0].run(block(PAGE, "volume restore").strip().replace("2026-05-01T12:00:00Z", time) + " --yes")
+    assert show(lab) == before
+
+
+def test_after_leaving_the_project_runs_without_quorate(lab, machines):
+    before, (*others, last) = show(lab), machines
+    leave = block(PAGE, "volume leave").strip()
+    assert "still has a host" in last.run(f"{leave} --keep-files", status=1)
+    for machine in others:
+        machine.run(f'{leave}; {RUNS_NOTHING}; rmdir {DIRECTORY}; [ -z "$(docker ps -aq; docker volume ls -q)" ]')
+    last.run(f"{leave} --keep-files; ! quorate token list | grep volume-host")
+    last.run("apt-get -qq purge -y quorate")
+    compose(last, "up -d")
+    last.reboot()
+    assert show(lab, last.address) == before

@@ -1,0 +1,110 @@
+"""What `--compose`, `--floating-ip` and `--service` refuse on one machine. Each refusal changes nothing."""
+
+import pytest
+
+from tests.machines.compose_project import (
+    DIRECTORY,
+    IMAGE,
+    PAGE,
+    PLUGIN,
+    compose,
+    equip,
+    publish,
+    registry,
+    show,
+    start_plain,
+)
+from tests.machines.steps import block, install
+
+RUN = block(PAGE, "--compose --import").strip().removeprefix("sudo ")
+STATE = f"""quorate db list --format csv | cut -d , -f 1; quorate user list; ls /etc/quorate; lsattr -d {DIRECTORY}
+find /srv; docker ps -a --format '{{{{.ID}}}} {{{{.State}}}}'; docker volume inspect wiki_data | grep -c device || true"""
+
+
+def hiding(path, script=RUN):
+    return f"unshare --mount sh -c 'mount --bind /root/replacement {path}; {script}'"
+
+
+REFUSALS = {
+    "no Docker": (hiding("/usr/bin/docker"), "the program docker is missing"),
+    "no Compose": (hiding(PLUGIN), "`docker compose version` fails"),
+    "old Compose": (f"PATH=/root/old:$PATH {RUN}", "this machine has 2.12.2"),
+    "no daemon": (f"DOCKER_HOST=unix:///run/nothing {RUN}", "Docker does not run"),
+    "remote daemon": (f"DOCKER_HOST=tcp://127.0.0.1:1 {RUN}", "requires the Docker of this machine"),
+    "no cgroup v2": (f"unshare --mount sh -c 'mount -t tmpfs none /sys/fs/cgroup; {RUN}'", "requires cgroup v2"),
+    "no root": (f"runuser -u nobody -- {RUN}", "requires root"),
+    "taken address": (RUN.replace("0.50", "0.254"), "is taken"),
+    "own address": (RUN.replace("0.50", "0.1"), "is this machine's own"),
+    "broadcast address": (RUN.replace("0.50", "0.255"), "stands for the whole network"),
+    "foreign address": (RUN.replace("0.50", "9.50"), "is in no local network"),
+    "running project": (RUN, "is running. Stop the project first"),
+    "no --import": (RUN.replace("--import", ""), "is not empty"),
+}
+
+
+@pytest.fixture(scope="module")
+def machine(lab, tmp_path_factory):
+    with registry(lab, tmp_path_factory.mktemp("registry")):
+        [machine] = lab.boot(1)
+        equip(machine, is_oldest=False)
+        publish(machine, "one")
+        start_plain(machine)
+        install(machine)
+        machine.put("/root/old/docker", "#!/bin/sh\necho 2.12.2\n")
+        machine.run(f"chmod +x old/docker; touch replacement; {block(PAGE, 'cluster init')}")
+        yield machine
+
+
+def check_refused(machine, script, words):
+    before = machine.run(STATE)
+    assert words in machine.run(script, status=1)
+    assert machine.run(STATE) == before
+
+
+@pytest.mark.parametrize("case", REFUSALS)
+def test_it_names_the_cause(machine, case):
+    check_refused(machine, *REFUSALS[case])
+
+
+@pytest.mark.parametrize(("override", "words"), [
+    ("services: {web: {volumes: [/cache]}}", "anonymous volume at /cache"),
+    ("services: {web: {image: cached}}", "anonymous volume at /cache"),
+    ("services: {web: {nonsense: 1}}", "nonsense"),
+    ("name: other", "COMPOSE_PROJECT_NAME=wiki"),
+])
+def test_it_refuses_a_stopped_project(machine, override, words):
+    compose(machine, "stop")
+    machine.run("tar -C image -c . | docker import -c 'VOLUME /cache' - cached")
+    machine.put(f"{DIRECTORY}/compose.override.yaml", override)
+    check_refused(machine, RUN, words)
+    machine.run(f"rm {DIRECTORY}/compose.override.yaml")
+
+
+def test_it_refuses_a_volume_that_another_container_has(machine):
+    machine.run(f"docker create --name other -v wiki_data:/data {IMAGE} sh")
+    check_refused(machine, RUN, "The container other uses the project's files")
+    machine.run("docker rm other")
+
+
+def test_an_import_that_was_interrupted_continues(lab, machine):
+    machine.run(f"mkdir -p '{DIRECTORY}/.volumes/data (incomplete)'; cp -a /disk/docker/volumes/wiki_data/_data {DIRECTORY}/.volumes/data")
+    machine.run("echo newer >/disk/docker/volumes/wiki_data/_data/newer")
+    check_refused(machine, RUN, "differs from the Docker volume")
+    machine.run(f"rm -r {DIRECTORY}/.volumes/data; {RUN}")
+    assert "newer" in show(lab)
+
+
+def test_with_sync_response_a_published_port_is_refused(lab, machine):
+    machine.run(f"{RUN} --sync response --port 81:80")
+    machine.wait_for("! quorate status >status && grep 'past the relay' status")
+    machine.run(f"[ -z \"$(docker ps -q)\" ]; echo PORT=127.0.0.1:80 >{DIRECTORY}/.env")
+    machine.wait_for("curl -fsS -d relayed http://10.0.0.50:81/cgi-bin/upload")
+    assert machine.run("quorate token list | grep -c volume-host") == "1\n"
+
+
+def test_an_ordinary_volume_from_before_is_never_replaced(machine):
+    machine.run(f"""systemctl stop quorate-run@wiki; docker rm $(docker ps -aq); docker volume rm wiki_data
+docker run --rm -v wiki_data:/data {IMAGE} touch /data/precious; systemctl start quorate-run@wiki""")
+    machine.wait_for("! quorate status >status && grep 'has a Docker volume wiki_data that is not replicated' status")
+    machine.run("rm /disk/docker/volumes/wiki_data/_data/precious; docker volume rm wiki_data")
+    machine.wait_for("curl -fsS http://10.0.0.50:81/cgi-bin/show | grep relayed")
