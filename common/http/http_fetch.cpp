@@ -150,6 +150,7 @@ Result<FetchedResponse> fetch_watched(const FetchRequest& request, const FetchWa
     set(CURLOPT_SSL_VERIFYPEER, 0L);
     set(CURLOPT_SSL_VERIFYHOST, 0L);
   }
+  if (!request.unix_socket.empty()) set(CURLOPT_UNIX_SOCKET_PATH, request.unix_socket.c_str());
   if (!request.uses_proxy) set(CURLOPT_NOPROXY, "*");
   if (!request.is_repeatable) {
     set(CURLOPT_FRESH_CONNECT, 1L);

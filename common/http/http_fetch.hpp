@@ -44,6 +44,8 @@ struct FetchRequest {
   // PEM files, for a server that asks who the client is. The key may be in the certificate's file.
   std::string client_certificate = {};
   std::string client_key = {};
+  // If given, the server listens on this Unix socket, whatever host the URL names.
+  std::string unix_socket = {};
 };
 
 struct FetchedResponse {

@@ -60,6 +60,7 @@ def test_a_local_pattern_with_the_directory_is_refused(host, tmp_path):
 
 @pytest.mark.parametrize(("flags", "message"), [
     ("--sync response", "requires --port"),
+    ("--restart", "require a command, or --compose"),
     ("--port 8080", "is not [HOST:]PUBLIC:PRIVATE"),
     ("--port 127.0.0.1:8080:70000", "is not [HOST:]PUBLIC:PRIVATE"),
     ("--port ::1:8080:8081", "is not [HOST:]PUBLIC:PRIVATE"),
@@ -175,3 +176,17 @@ def test_a_new_volume_is_as_private_as_its_first_directory(host, tmp_path):
         owner = host(path=path)
         assert owner.shell("stat -c %a .") == "700\n"
         assert owner.stop() == 0
+
+
+def test_a_host_without_files_waits_for_an_import_into_an_empty_database(cluster, name, host, standby, tmp_path):
+    quorate(cluster, "db", "create", name)
+    waiting = standby("--import")
+    waiting.wait_log("another host must create the volume")
+    (tmp_path / "files").mkdir()
+    (tmp_path / "files/file").write_text("text")
+    assert wait_any_owner(waiting, host("--import", path=tmp_path / "files", waits=False)).shell("cat file") == "text"
+
+
+def test_docker_as_the_command_gets_a_warning(host, tmp_path):
+    (docker := tmp_path / "docker").symlink_to("/bin/sleep")
+    assert "Use --compose" in host(command=[docker, "1000"]).log()

@@ -45,5 +45,17 @@ TEST_CASE("an application that runs again serves after one failure, but not afte
     CHECK(reason == HealthReason::application_failing);
 }
 
+TEST_CASE("an owner's problem is the cause while it is down, and otherwise a warning") {
+  VolumeStatus status{.name = "v", .state = VolumeState()};
+  status.owner = {.application = {.state = ApplicationState::exited}, .problem = "A cause."};
+  status.standbys.emplace_back();
+  CHECK(judge_volume(status).detail.ends_with(" A cause."));
+  CHECK(volume_warnings(status).empty());
+  status.owner->application.state = ApplicationState::running;
+  status.standbys.front().problem = "Another.";
+  CHECK(judge_volume(status).is_ok());
+  CHECK(volume_warnings(status).size() == 2);
+}
+
 }  // namespace
 }  // namespace quorate::volume
