@@ -61,7 +61,7 @@ def test_a_host_fetches_only_the_block_that_the_stored_cache_lacks(unpack, fixtu
     cluster.start()
     host = host_of(cluster, "cache")
     assert host.run() == cluster.manifest["files"]
-    assert "Replaced 1 outdated or damaged blocks" in host.log()
+    assert "Replaced 1 blocks in which the cache differed" in host.log()
     # Only the local index of the WAL is dropped.
     kept = {path: path.read_bytes() for path in cluster.directory.glob("cache/files/*")}
     assert kept.items() <= cached.items() and len(kept) >= len(cached) - 1

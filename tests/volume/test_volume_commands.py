@@ -152,3 +152,12 @@ def test_a_restore_asks_and_its_fork_has_every_acknowledged_write(backed_up, nam
     assert wait_any_owner(*hosts).shell("cat *") == "then\n"
     quorate(backed_up, "volume", "export", fork, tmp_path / "now")
     assert acknowledged(*hosts) <= set((tmp_path / "now/second").read_text().split())
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="a mount namespace needs root")
+def test_a_restore_finds_an_owner_in_another_mount_namespace(backed_up, name, host):
+    owner = host(urls=urls_of(backed_up), prefix=["unshare", "--mount"], waits=False)
+    owner.wait_log("Mounted on")
+    at = datetime.datetime.now(datetime.UTC).strftime("%FT%T.%fZ")
+    assert quorate(backed_up, "volume", "restore", name, "--at", at, "--yes").stderr == ""
+    owner.wait_for(lambda: owner.log().count("Mounted on") == 2)

@@ -130,7 +130,7 @@ class CacheFollower final : public Follower {
     if (const Result<void> compared = comparison_->accept(reply); !compared) return fail(compared);
     if (!comparison_->is_done()) return false;
     if (comparison_->mismatches() > 0)
-      spdlog::info("Replaced {} outdated or damaged blocks in the cache.",
+      spdlog::info("Replaced {} blocks in which the cache differed from the volume.",
                    comparison_->mismatches());
     phase_ = Phase::changes;
     return false;
