@@ -124,12 +124,14 @@ def wait_settled(machine: Machine, standbys: int = 2) -> None:
 
 
 class Uploader:
-    """Uploads to the floating address until it is closed, and remembers what was acknowledged."""
+    """Uploads to the floating address until it is closed, and remembers what was acknowledged. It also watches who
+    has that address."""
 
     def __init__(self, lab: Lab, *earlier: str) -> None:
         self._lab, self._names, self._longest_wait_s = lab, list(earlier), 0.0
         self._is_closed = threading.Event()
-        self._thread = lab.as_client(self._upload)
+        self._longest_overlap_s = 0.0
+        self._threads = [lab.as_client(self._upload), lab.as_client(self._watch_address)]
 
     def wait_for_progress(self) -> None:
         before = len(self._names)
@@ -141,13 +143,23 @@ class Uploader:
         self.wait_for_progress()
         names, shown = list(self._names), show(self._lab)
         assert [name for name in names if shown.count(name) != 2] == []
+        assert any(each.has_address(ADDRESS) for each in self._lab.machines) and self._longest_overlap_s <= 1
         self._lab.note(f"after {after}: all {len(names)} uploads are there, and the client has waited "
-                       f"{self._longest_wait_s:.1f} s")
+                       f"{self._longest_wait_s:.1f} s. Two machines had the address for {self._longest_overlap_s:.1f} s")
         self._longest_wait_s = 0.0
 
     def close(self) -> None:
         self._is_closed.set()
-        self._thread.result(PATIENCE_S)
+        for thread in self._threads:
+            thread.result(PATIENCE_S)
+
+    def _watch_address(self) -> None:
+        since = None
+        while not self._is_closed.wait(PAUSE_S):
+            is_shared = sum(each.has_address(ADDRESS) for each in self._lab.machines) > 1
+            since = (since or time.monotonic()) if is_shared else None
+            if since:
+                self._longest_overlap_s = max(self._longest_overlap_s, time.monotonic() - since + PAUSE_S)
 
     def _upload(self) -> None:
         last = time.monotonic()

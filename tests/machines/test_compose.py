@@ -1,6 +1,7 @@
 """The manual's Compose project on three machines, from bare ones to leaving. The tests build on each other."""
 
 import contextlib
+import os
 import re
 
 import pytest
@@ -112,6 +113,13 @@ def test_the_owner_fails_and_returns(machines, uploader, owner, fault):
     uploader.check(f"a {fault} on {owner.name}")
     for standby in other_than(find_owner(machines), machines):
         standby.run(RUNS_NOTHING)
+
+
+def test_takeovers_in_a_row_all_serve(machines, uploader):
+    for number in range(int(os.environ.get("QUORATE_TEST_TAKEOVERS", "1"))):
+        owner = find_owner(machines)
+        owner.run(f"kill -KILL $(systemctl show -p MainPID --value {UNIT}); sleep 1; ! {CONTAINER_PROCESSES}")
+        uploader.check(f"kill {number + 1}, on {owner.name}")
 
 
 def test_a_container_that_docker_starts_on_a_standby_is_ended(machines, uploader, owner):

@@ -64,6 +64,12 @@ class Machine:
         assert done.returncode == 0, f"For {timeout_s:g} s, {self._explain(script, done)}"
         return done.stdout
 
+    def has_address(self, address: str) -> bool:
+        """For IPv4. It starts no process, so it can be asked many times a second."""
+        with contextlib.suppress(OSError):
+            return f"-- {address}\n" in Path(f"/proc/{self._init_pid}/net/fib_trie").read_text()
+        return False
+
     def put(self, path: str, content: Path | str) -> None:
         """Writes a text, or a copy of a file of this computer, and creates the directories above it."""
         data = content.read_bytes() if isinstance(content, Path) else content.encode()
