@@ -1,4 +1,4 @@
-# An application's unchanged image on a volume, and its standby. It adds to compose.yaml: docs/operating/volumes.md.
+# An application's unchanged image on a volume, and its standby. It adds to compose.yaml: docs/operating/volume-containers.md.
 x-host: &host
   image: python:3.13-slim
   # Root mounts without any help from the image.
@@ -8,7 +8,7 @@ x-host: &host
   command: [python3, /app/uploads.py, /srv/uploads, "0.0.0.0:8080"]
   environment:
     QUORATE_URL: http://n1:8080,http://n2:8080,http://n3:8080
-    QUORATE_TOKEN: ${UPLOADS_TOKEN:?see docs/operating/volumes.md}
+    QUORATE_TOKEN: ${UPLOADS_TOKEN:?see docs/operating/volume-containers.md}
   devices: [/dev/fuse]
   cap_add: [SYS_ADMIN]
   # Docker's AppArmor profile forbids all mounts.

@@ -1,5 +1,5 @@
 # An application's unchanged image on a volume, and its standby, for the cluster of kubernetes.yaml.
-# docs/operating/volumes.md shows how to make the image `quorate-archive`, the Secret and the ConfigMap.
+# docs/operating/volume-containers.md shows how to make the image `quorate-archive`, the Secret and the ConfigMap.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,4 +1,4 @@
-"""The hosts of a volume that deploy/ and docs/operating/volumes.md describe, with the release's archive."""
+"""The hosts of a volume that deploy/ and docs/operating/volume-containers.md describe, with the release's archive."""
 
 import yaml
 
@@ -8,7 +8,7 @@ from descriptions import compose, kubernetes, pod_container, pod_volumes
 
 from tests.harness.waiting import wait_until
 
-GUIDE = "operating/volumes.md"
+GUIDE, LOGIN_GUIDE = "operating/volume-containers.md", "operating/volumes.md"
 
 
 def without_fuse_tools(container, folder):
@@ -39,7 +39,7 @@ def test_docker_compose(start, installed, tmp_path):
     described = compose("compose-volume.yaml", tmp_path, {"/opt/quorate": installed.parents[1]})
     hosts = [without_fuse_tools(host, tmp_path) for host in described.values()]
     start({"certificates": nodes.pop("certificates"), **nodes}, later=hosts)
-    (tmp_path / "uploads-token").write_text(create_login(GUIDE, nodes["n1"], QUORATE_TOKEN=printed_token(nodes)))
+    (tmp_path / "uploads-token").write_text(create_login(LOGIN_GUIDE, nodes["n1"], QUORATE_TOKEN=printed_token(nodes)))
     token = follow_docker(GUIDE, "docker compose", tmp_path, logs="printenv UPLOADS_TOKEN").strip()
     for host in hosts:
         assert host.environment["QUORATE_TOKEN"].startswith("${UPLOADS_TOKEN:")
@@ -70,7 +70,7 @@ def test_kubernetes(start, installed, tmp_path):
         copiers[-1].mounts["/archive"] = installed.parents[1]
         applications.append(without_fuse_tools(pod_container(name, application, volumes, sources), tmp_path))
     start(nodes, later=copiers + applications)
-    token = create_login(GUIDE, nodes["quorate-0"], QUORATE_TOKEN=(secret / "admin-token").read_text(),
+    token = create_login(LOGIN_GUIDE, nodes["quorate-0"], QUORATE_TOKEN=(secret / "admin-token").read_text(),
                          QUORATE_URL="https://quorate-0.quorate-nodes:8080", QUORATE_CA="/secret/ca.crt")
     for copier, host in zip(copiers, applications, strict=True):
         copier.start()
