@@ -230,6 +230,7 @@ def test_after_leaving_the_project_runs_without_quorate(lab, machines):
     for machine in others:
         machine.run(f'{leave}; {RUNS_NOTHING}; rmdir {DIRECTORY}; [ -z "$(docker ps -aq; docker volume ls -q)" ]')
     last.run(f"{leave} --keep-files; ! quorate token list | grep volume-host")
+    last.run(leave)
     last.run("apt-get -qq purge -y quorate")
     compose(last, "up -d")
     last.reboot()

@@ -71,7 +71,11 @@ Result<void> leave_volume(VolumeCall& call) {
   if (call.keeps_files) {
     if (auto given = give_back_files(call, *directory); !given) return given;
   }
-  if (auto released = release_project(*directory); !released) return released;
+  if (auto released = release_project(*directory); !released) {
+    return refuse(
+        released.error().message +
+        " Do not start the project yet. Mend that, and repeat this command without --keep-files.");
+  }
   if (installed && !call.server.options.authorization.empty()) {
     if (auto revoked = revoke_host_logins(call.server, call.name); !revoked)
       std::cerr << "quorate: The host's token is still valid. " << revoked.error().message << "\n";

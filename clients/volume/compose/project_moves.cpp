@@ -8,6 +8,7 @@
 #include "clients/volume/compose/container_watch.hpp"
 #include "clients/volume/compose/named_volumes.hpp"
 #include "clients/volume/compose/project_images.hpp"
+#include "clients/volume/copy/originals.hpp"
 #include "clients/volume/copy/source_tree.hpp"
 #include "clients/volume/host/path_checks.hpp"
 
@@ -182,7 +183,10 @@ Result<void> release_project(const std::filesystem::path& path) {
   const Result<ProjectRecord> record = text ? ProjectRecord::parse(*text) : fail(text);
   if (!record) return fail(record);
   const bool has_project = !record->name.empty();
-  if (!has_project && (!check_docker_address() || !ask_docker({.path = "/_ping"}))) return {};
+  // Files without a record are those of a project that runs without Quorate, and needs its volumes.
+  if (!has_project && (has_files(path).value_or(true) || !check_docker_address() ||
+                       !ask_docker({.path = "/_ping"})))
+    return {};
   if (auto removed = remove_leftovers_of_host(path); !removed || !has_project) return removed;
   const Result<ProjectDefinition> project = directory.load_definition();
   if (!project) return fail(project);
