@@ -93,7 +93,7 @@ awaitable<Result<bool>> VolumeAccess::has_other_successor(MountId mount) {
   if (!reports) co_return fail(reports);
   co_return std::ranges::any_of(reports_of(*reports, served_.access.id), [mount](const auto& host) {
     return host.is_successor && host.id != mount && host.mode == "standby" && !is_silent(host) &&
-           host.lag_ms < kMaxSuccessorLagMs;
+           host.lag_ms < kMaxSuccessorLagMs && host.problem.empty();
   });
 }
 

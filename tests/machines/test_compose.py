@@ -193,6 +193,7 @@ def test_a_standby_that_lacks_an_outside_path_says_so_and_lets_another_go_first(
     owner.run(f"sed -i 's,more:/data,&\\, /media/films:/films,' {DIRECTORY}/compose.yaml")
     compose(owner, "up -d")
     owner.wait_for(f"quorate status | grep '{lacking.name} is not ready. This machine lacks /media/films'")
+    assert "is not ready" in owner.run(f"quorate volume move wiki --to {lacking.name}", status=1)
     assert f"to {ready.name}" in owner.run("quorate volume move wiki")
     lacking.run("mkdir /media/films")
     uploader.check("an outside path")
@@ -214,7 +215,7 @@ def test_a_restore_takes_back_an_upgrade(lab, machines, uploader, owner):
     # Another project there has the tag, so the takeover must leave that alone.
     successor = other_than(owner, machines)[0]
     successor.run(f"docker pull -q {IMAGE}; docker create --name other {IMAGE} cat /version")
-    owner.run(f"quorate volume move wiki --to {successor.name}")
+    owner.wait_for(f"quorate volume move wiki --to {successor.name}")
     assert show(lab)[0] == "two" and "after" in show(lab)
     assert successor.run(f"docker run --rm {IMAGE} cat /version; docker exec wiki-web-1 sh -c 'echo $PRICE'") == "three\n$5\n"
     successor.run("docker rm other")

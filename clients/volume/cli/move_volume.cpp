@@ -51,6 +51,9 @@ Result<std::string> name_successor(const VolumeCall& call, const LiveHosts& host
   const LiveHost& host = chosen.front();
   if (host.lag_ms >= kMaxSuccessorLagMs)
     return refuse("The standby on " + escaped_name(host.host) + " is still catching up.");
+  if (!host.problem.empty())
+    return refuse("The standby on " + escaped_name(host.host) + " is not ready. " +
+                  escaped_name(host.problem));
   const Result<StepOutcome> named =
       link.step({SuccessorStep{.mount = parse_database_id(host.id).value_or(0)}});
   if (!named && named.error().code != ErrorCode::malformed_request) return fail(named);
