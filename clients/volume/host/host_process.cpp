@@ -99,8 +99,11 @@ class HostProcess {
 
   Result<void> tend_standby() {
     forget_mended_failures();
-    if (workload_ != nullptr) workload_->follow(*follower_);
-    return check_hides_no_files(options_.directory);
+    if (auto empty = check_hides_no_files(options_.directory); !empty || workload_ == nullptr)
+      return empty;
+    if (auto held = workload_->stand_by(); !held) return held;
+    workload_->follow(*follower_);
+    return {};
   }
 
   // If no standby is ready, any may try, so that the status shows why it fails.
