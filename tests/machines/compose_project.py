@@ -145,7 +145,7 @@ class Uploader:
         assert [name for name in names if shown.count(name) != 2] == []
         assert any(each.has_address(ADDRESS) for each in self._lab.machines) and self._longest_overlap_s <= 1
         self._lab.note(f"after {after}: all {len(names)} uploads are there, and the client has waited "
-                       f"{self._longest_wait_s:.1f} s. Two machines had the address for {self._longest_overlap_s:.1f} s")
+                       f"{self._longest_wait_s:.1f} s. The address was shared for {self._longest_overlap_s:.1f} s")
         self._longest_wait_s = 0.0
 
     def close(self) -> None:

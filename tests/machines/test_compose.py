@@ -105,7 +105,8 @@ def test_the_owner_fails_and_returns(machines, uploader, owner, fault):
         find_owner(other_than(owner, machines))
         uploader.wait_for_progress()
     if fault == "cut link":
-        owner.run(f"! {HAS_ADDRESS} && grep -x 1 /sys/fs/cgroup$(sed -n s/^0:://p /proc/$({WEB_PROCESS})/cgroup)/cgroup.freeze")
+        cgroup = f"/sys/fs/cgroup$(sed -n s/^0:://p /proc/$({WEB_PROCESS})/cgroup)"
+        owner.run(f"! {HAS_ADDRESS} && grep -x 1 {cgroup}/cgroup.freeze")
     if fault == "hung Docker":
         owner.run(RUNS_NOTHING)
     act(owner, end)
@@ -120,6 +121,14 @@ def test_takeovers_in_a_row_all_serve(machines, uploader):
         owner = find_owner(machines)
         owner.run(f"kill -KILL $(systemctl show -p MainPID --value {UNIT}); sleep 1; ! {CONTAINER_PROCESSES}")
         uploader.check(f"kill {number + 1}, on {owner.name}")
+
+
+def test_all_machines_lose_power(machines, uploader, owner):
+    for machine in machines:
+        machine.cut_power()
+    for machine in machines:
+        machine.power_on()
+    uploader.check("a power cut on all machines")
 
 
 def test_a_container_that_docker_starts_on_a_standby_is_ended(machines, uploader, owner):
@@ -170,10 +179,12 @@ def test_the_users_own_commands_work(machines, uploader, owner):
 
 
 def test_a_new_named_volume_is_replicated_and_what_the_ordinary_one_had_is_kept(machines, uploader, owner):
-    owner.run(f"cd {DIRECTORY}; sed -i 's,restart: always,&\\n    volumes: [more:/data],' compose.yaml; echo '  more:' >>compose.yaml")
+    owner.put(f"{DIRECTORY}/compose.yaml",
+              DEFINITION.replace("always\n", "always\n    volumes: [more:/data]\n") + "  more:\n")
     compose(owner, "up -d", status=None)
     owner.wait_for("quorate volume ls wiki .volumes/more | grep seed")
-    owner.wait_for("quorate status | grep 'wiki_more was not replicated'; cat /var/cache/quorate/run-wiki/set-aside-*/seed")
+    owner.wait_for("quorate status | grep 'wiki_more was not replicated'")
+    owner.run("cat /var/cache/quorate/run-wiki/set-aside-*/seed")
     uploader.check("a new volume")
 
 
@@ -217,7 +228,8 @@ def test_a_restore_takes_back_an_upgrade(lab, machines, uploader, owner):
     successor.run(f"docker pull -q {IMAGE}; docker create --name other {IMAGE} cat /version")
     owner.wait_for(f"quorate volume move wiki --to {successor.name}")
     assert show(lab)[0] == "two" and "after" in show(lab)
-    assert successor.run(f"docker run --rm {IMAGE} cat /version; docker exec wiki-web-1 sh -c 'echo $PRICE'") == "three\n$5\n"
+    assert successor.run(f"docker run --rm {IMAGE} cat /version") == "three\n"
+    assert successor.run("docker exec wiki-web-1 sh -c 'echo $PRICE'") == "$5\n"
     successor.run("docker rm other")
     # The machines share no directory, so only the leader has the backup.
     machines[0].run(block(PAGE, "volume restore").strip().replace("2026-05-01T12:00:00Z", time) + " --yes")

@@ -17,8 +17,9 @@ from tests.machines.compose_project import (
 from tests.machines.steps import block, install
 
 RUN = block(PAGE, "--compose --import").strip().removeprefix("sudo ")
+VOLUME = "/disk/docker/volumes/wiki_data/_data"
 STATE = f"""quorate db list --format csv | cut -d , -f 1; quorate user list; ls /etc/quorate; lsattr -d {DIRECTORY}
-find /srv; docker ps -a --format '{{{{.ID}}}} {{{{.State}}}}'; docker volume inspect wiki_data | grep -c device || true"""
+find /srv; docker ps -a --format '{{{{.ID}}}} {{{{.State}}}}'; docker volume inspect -f '{{{{.Options}}}}' wiki_data"""
 
 
 def hiding(path, script=RUN):
@@ -87,8 +88,8 @@ def test_it_refuses_a_volume_that_another_container_has(machine):
 
 
 def test_an_import_that_was_interrupted_continues(lab, machine):
-    machine.run(f"mkdir -p '{DIRECTORY}/.volumes/data (incomplete)'; cp -a /disk/docker/volumes/wiki_data/_data {DIRECTORY}/.volumes/data")
-    machine.run("echo newer >/disk/docker/volumes/wiki_data/_data/newer")
+    machine.run(f"mkdir -p '{DIRECTORY}/.volumes/data (incomplete)'; cp -a {VOLUME} {DIRECTORY}/.volumes/data")
+    machine.run(f"echo newer >{VOLUME}/newer")
     check_refused(machine, RUN, "differs from the Docker volume")
     machine.run(f"rm -r {DIRECTORY}/.volumes/data; {RUN}")
     assert "newer" in show(lab)
@@ -106,5 +107,5 @@ def test_an_ordinary_volume_from_before_is_never_replaced(machine):
     machine.run(f"""systemctl stop quorate-run@wiki; docker rm $(docker ps -aq); docker volume rm wiki_data
 docker run --rm -v wiki_data:/data {IMAGE} touch /data/precious; systemctl start quorate-run@wiki""")
     machine.wait_for("! quorate status >status && grep 'has a Docker volume wiki_data that is not replicated' status")
-    machine.run("rm /disk/docker/volumes/wiki_data/_data/precious; docker volume rm wiki_data")
+    machine.run(f"rm {VOLUME}/precious; docker volume rm wiki_data")
     machine.wait_for("curl -fsS http://10.0.0.50:81/cgi-bin/show | grep relayed")

@@ -1,4 +1,4 @@
-"""`quorate run --service` with a command, root's login, and a floating address of IPv6, on two machines and a witness."""
+"""`quorate run --service` with a command, root's login, and an IPv6 floating address, on two nodes and a witness."""
 
 import re
 
@@ -34,7 +34,9 @@ def test_root_needs_no_login_and_others_do(machines):
     witness.run("quorate status; quorate sql 'SELECT * FROM t'")
     first.run("runuser -u nobody -- quorate sql 'SELECT 1'", status=1)
     first.run("runuser -u nobody -- cat /run/quorate/root-login.key", status=1)
-    assert "Log in" in first.run("quorate sql --url https://127.0.0.1:8080 --ca /etc/quorate/ca.crt 'SELECT 1'", status=1)
+    url, ca = "https://127.0.0.1:8080", "/etc/quorate/ca.crt"
+    assert "Log in" in first.run(f"quorate sql --url {url} --ca {ca} 'SELECT 1'", status=1)
+    assert "Log in" in first.run(f"QUORATE_URL={url} QUORATE_CA={ca} quorate sql 'SELECT 1'", status=1)
 
 
 def test_only_its_own_node_accepts_roots_token_and_the_audit_log_names_the_machine(machines):
@@ -75,6 +77,11 @@ def test_the_token_of_a_service_is_private_and_opens_only_its_volume(machines):
     first.run(f"{login} quorate volume ls uploads")
     for words in "sql 'SELECT * FROM t'", "sql --database other 'SELECT 1'", "user list":
         first.run(f"{login} quorate {words}", status=1)
+
+
+def test_a_backup_outside_the_sandbox_names_its_remedy(machines):
+    printed = machines[0].run("install -d -o quorate /srv/backups; quorate config set backup-to /srv/backups", status=1)
+    assert "ReadWritePaths" in printed
 
 
 def test_a_unit_that_was_set_up_in_another_way_stays(machines):
