@@ -245,15 +245,29 @@ install_machine_system() {
   install_tool machine "$(cat tests/harness/machines/system.sh - <<<"$dependencies" | sha256sum | cut -c 1-16)" get_machine
 }
 
-# Debian 12 has only Compose 1. The program in Debian 13's package runs there too.
-get_oldest_compose() {
-  local options=(-o "Dir::Etc::SourceList=$1/sources.list" -o Dir::Etc::SourceParts=- -o "Dir::State::Lists=$1/lists"
-    -o "Dir::Cache=$1/lists" -o APT::Sandbox::User=root)
+# unpack_trixie DIRECTORY PACKAGE...: fills DIRECTORY/root. These programs of Debian 13 run on Debian 12 too.
+unpack_trixie() {
+  local package options=(-o "Dir::Etc::SourceList=$1/sources.list" -o Dir::Etc::SourceParts=-
+    -o "Dir::State::Lists=$1/lists" -o "Dir::Cache=$1/lists" -o APT::Sandbox::User=root)
   mkdir -p "$1/lists/partial"
   echo "deb http://deb.debian.org/debian trixie main" >"$1/sources.list"
-  apt-get "${options[@]}" update && (cd "$1/lists" && apt-get "${options[@]}" download docker-compose/trixie) &&
-    dpkg-deb --extract "$1"/lists/docker-compose_*.deb "$1/lists/root" &&
-    cp "$1/lists/root/usr/libexec/docker/cli-plugins/docker-compose" "$1" && rm -r "$1/lists"
+  apt-get "${options[@]}" update || return
+  for package in "${@:2}"; do
+    (cd "$1/lists" && apt-get "${options[@]}" download "$package/trixie") &&
+      dpkg-deb --extract "$1/lists/$package"_*.deb "$1/root" || return
+  done
+  rm -r "$1/lists"
+}
+
+# Debian 12 has only Compose 1.
+get_oldest_compose() {
+  unpack_trixie "$1" docker-compose && mv "$1/root/usr/libexec/docker/cli-plugins/docker-compose" "$1"
+}
+
+# Its runc needs a newer C library.
+get_newer_docker() {
+  unpack_trixie "$1" docker.io docker-cli containerd && tar -C "$1/root" -cf "$1/programs.tar" usr/bin usr/sbin &&
+    rm -r "$1/root"
 }
 
 get_newest_compose() {
@@ -261,7 +275,8 @@ get_newest_compose() {
     cp "$(find "$1/root" -name docker-compose -type f -size +1M -print -quit)" "$1" && rm -r "$1/root"
 }
 
-install_compose() {
+install_docker_programs() {
+  install_tool newer_docker trixie get_newer_docker
   install_tool oldest_compose trixie get_oldest_compose
   if command -v micromamba >/dev/null; then install_tool newest_compose "$NEWEST_COMPOSE" get_newest_compose; fi
 }
@@ -292,7 +307,7 @@ install_for_group() {
     machines)
       ((EUID == 0)) || die "the group 'machines' needs root"
       install_packages debootstrap iproute2 procps
-      install_compose
+      install_docker_programs
       ;;
     image)
       install_packages buildah debootstrap

@@ -79,12 +79,18 @@ def registry(lab: Lab, folder):
             process.kill()
 
 
+def upgrade_docker(machine: Machine) -> None:
+    """Gives it the programs of Debian 13's Docker."""
+    machine.put("/root/programs.tar", ROOT / "build/tools/newer_docker/programs.tar")
+    machine.run("systemctl stop docker.socket docker containerd; tar -C / -xf programs.tar; rm programs.tar")
+
+
 def equip(machine: Machine, is_oldest: bool = True, cgroup_driver: str = "systemd") -> None:
     """Only conda-forge has the newest Compose."""
     machine.put(PLUGIN, OLDEST_COMPOSE if is_oldest or not NEWEST_COMPOSE.exists() else NEWEST_COMPOSE)
     machine.put("/etc/docker/daemon.json", f'{{"data-root": "/disk/docker", "insecure-registries": ["{GATEWAY}:5000"], '
                                            f'"exec-opts": ["native.cgroupdriver={cgroup_driver}"]}}')
-    machine.run(f"chmod +x {PLUGIN}; systemctl restart docker; docker compose version")
+    machine.run(f"chmod +x {PLUGIN}; systemctl restart docker; docker compose version; docker version")
 
 
 def publish(machine: Machine, version: str) -> None:

@@ -22,6 +22,7 @@ from tests.machines.compose_project import (
     registry,
     show,
     start_plain,
+    upgrade_docker,
     wait_settled,
 )
 from tests.machines.steps import block, install, wait_status
@@ -48,6 +49,7 @@ def machines(lab, tmp_path_factory):
         first, *others = machines = lab.boot(3)
         equip(first)
         equip(others[0], is_oldest=False)
+        upgrade_docker(others[1])
         equip(others[1], cgroup_driver="cgroupfs")
         publish(first, "one")
         start_plain(first)
