@@ -28,13 +28,16 @@ std::string with_problem(std::string detail, const MountReport& host) {
 
 Verdict failure_on(const MountReport& host, bool runs_again) {
   const ApplicationReport& application = host.application;
-  // A host that gives a cause may have failed in another way, and before any exit.
-  std::string detail = host.problem.empty()
-                           ? "Its command has exited with " + std::to_string(application.exit_code)
-                           : "Its application has stopped";
+  // A host that gives a cause may have failed in another way than by an exit.
+  std::string detail = "Its command has exited with " + std::to_string(application.exit_code);
+  if (!host.problem.empty())
+    detail =
+        application.failures == 0 ? "Its application is stopped" : "Its application has failed";
   detail += " on " + host.host;
-  if (application.failures > 1)
-    detail += ", and has failed " + std::to_string(application.failures) + " times in a row";
+  if (application.failures > 1) {
+    detail += (host.problem.empty() ? ", and has failed " : ", ") +
+              std::to_string(application.failures) + " times in a row";
+  }
   return {.reason = HealthReason::application_failing,
           .detail = with_problem(
               detail + (runs_again ? ". It runs now, but not for a minute yet." : "."), host)};
@@ -97,8 +100,11 @@ std::vector<std::string> volume_warnings(const VolumeStatus& status) {
     warnings.push_back(
         with_problem("Its owner on " + status.owner->host + " reports:", *status.owner));
   for (const MountReport& host : status.standbys) {
-    if (!host.problem.empty() && !is_silent(host))
-      warnings.push_back(with_problem("Its standby on " + host.host + " is not ready.", host));
+    if (is_silent(host)) continue;
+    const std::string standby = "Its standby on " + host.host;
+    if (!host.problem.empty()) warnings.push_back(with_problem(standby + " is not ready.", host));
+    if (has_running_owner(status) && host.address != status.owner->address)
+      warnings.push_back(standby + " does not have the same --floating-ip as its owner.");
   }
   return warnings;
 }

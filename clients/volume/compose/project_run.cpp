@@ -106,7 +106,7 @@ void ProjectRun::advance(const DockerNews& news) {
   if (std::exchange(interruptions_, news.interruptions) != news.interruptions) phase_ = Phase::down;
   if (phase_ == Phase::down) {
     if (!may_retry()) return;
-    if (!has_bad_files_) report(RunState::starting, status_.problem);
+    if (!has_bad_files_) report(RunState::starting, {});
     begin(Phase::creating,
           [this](const ProjectDirectory& directory) { return setup_.create(directory); });
   } else if (!admission_.objection().empty()) {
@@ -143,7 +143,9 @@ void ProjectRun::supervise(const DockerNews& news) {
   if (project.failed.empty()) {
     phase_ = Phase::running;
     if (project.state != RunState::running) sound_since_ = now;
-    if (now - sound_since_ >= FailureStreak::kLongestPause) status_.failures = {};
+    // A user who stops a service takes the matter in hand.
+    if (project.state == RunState::exited || now - sound_since_ >= FailureStreak::kLongestPause)
+      status_.failures = {};
     report(project.state, project.problem.empty() ? note_ : project.problem);
   } else if (phase_ == Phase::running) {
     note_failure(Phase::failing, project.problem, project.exit_code);
@@ -176,9 +178,13 @@ void ProjectRun::note_failure(Phase next, std::string problem, std::uint8_t exit
   retry_at_ =
       now + (has_bad_files_ ? std::min<FailureStreak::Millis>(failures.pause(), kBadFilesPause)
                             : failures.pause());
-  if (!has_bad_files_ || problem != status_.problem)
-    spdlog::warn("{} Failures in a row on this host: {}.", problem, failures.count());
-  report(RunState::exited, std::move(problem));
+  if (!has_bad_files_ || problem != last_failure_) {
+    spdlog::warn("Failures in a row on this host: {}. The next start is in {} s. {}",
+                 failures.count(),
+                 std::chrono::round<std::chrono::seconds>(retry_at_ - now).count(), problem);
+  }
+  last_failure_ = std::move(problem);
+  report(RunState::exited, {});
 }
 
 bool ProjectRun::may_retry() {
@@ -208,7 +214,9 @@ void ProjectRun::report(RunState state, std::string problem) {
   status_.report = {.state = state,
                     .exit_code = status_.failures.last_exit_code(),
                     .failures = status_.failures.count()};
-  status_.problem = std::move(problem);
+  if (status_.failures.count() == 0) last_failure_.clear();
+  if (problem == last_failure_) problem.clear();
+  status_.problem = last_failure_ + (last_failure_.empty() || problem.empty() ? "" : " ") + problem;
 }
 
 }  // namespace quorate::volume

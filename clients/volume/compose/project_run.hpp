@@ -82,6 +82,7 @@ class ProjectRun {
   bool has_bad_files_ = false;
   bool is_leaving_ = false;
   std::string note_;
+  std::string last_failure_;
   SteadyTime retry_at_;
   SteadyTime sound_since_ = SteadyTime::clock::now();
   SteadyTime prune_due_;

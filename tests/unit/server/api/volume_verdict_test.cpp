@@ -55,6 +55,8 @@ TEST_CASE("an owner's problem is the cause while it is down, and otherwise a war
   status.standbys.front().problem = "Another.";
   CHECK(judge_volume(status).is_ok());
   CHECK(volume_warnings(status).size() == 2);
+  status.owner->address = "10.0.0.50";
+  CHECK(volume_warnings(status).back().contains("--floating-ip"));
 }
 
 }  // namespace
