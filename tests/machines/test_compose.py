@@ -212,6 +212,24 @@ def test_a_standby_that_lacks_an_outside_path_says_so_and_lets_another_go_first(
     uploader.check("an outside path")
 
 
+def test_each_takeover_builds_an_image_from_its_current_sources(machines, uploader, owner):
+    owner.put(f"{DIRECTORY}/compose.override.yaml",
+              "services: {built: {build: sources, network_mode: none, command: /bin/sh /tunnel}}\n")
+    owner.put(f"{DIRECTORY}/sources/Dockerfile", f"FROM {IMAGE}\nCOPY code /code\n")
+    first, second = owner, other_than(owner, machines)[0]
+    # The second move returns to a host that has the first image.
+    for code, builder, successor in ("one", first, second), ("two", second, first):
+        builder.put(f"{DIRECTORY}/sources/code", code)
+        compose(builder, "up -d --build built")
+        builder.wait_for(f"grep wiki-built {DIRECTORY}/.quorate-project.json")
+        builder.wait_for(f"quorate volume move wiki --to {successor.name}")
+        successor.wait_for(f"docker exec wiki-built-1 cat /code | grep {code}")
+    wait_settled(owner)
+    compose(owner, "rm --stop --force built")
+    owner.run(f"rm {DIRECTORY}/compose.override.yaml")
+    uploader.check("two builds")
+
+
 def test_a_restore_takes_back_an_upgrade(lab, machines, uploader, owner):
     uploader.close()
     for machine in machines:

@@ -13,6 +13,9 @@ namespace quorate::volume {
 void ContainerAdmission::adopt(const CreatedProject& project) {
   project_ = project.definition.name;
   volumes_ = project.definition.volumes;
+  for (const auto& [name, service] : project.definition.services) {
+    if (service.has_build) built_services_.insert(name);
+  }
   record_ = project.record;
   admitted_.clear();
 }
@@ -76,7 +79,11 @@ Result<void> ContainerAdmission::admit(const Container& container, ProjectRecord
                     " past the relay. With --sync response, publish ports only on 127.0.0.1, and "
                     "do not use the host's network.");
   }
-  Result<ServiceRecord> service = record_image(project_, container.image, container.image_id);
+  // Compose names an image so if the definition does not.
+  const bool may_be_built = built_services_.contains(container.service) ||
+                            container.image == project_ + "-" + container.service;
+  Result<ServiceRecord> service =
+      record_image(project_, container.image, container.image_id, may_be_built);
   if (!service) return fail(service);
   if (auto admitted = admit_mounts(container, *service); !admitted) return admitted;
   if (!container.is_service()) return {};

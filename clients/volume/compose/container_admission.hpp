@@ -39,6 +39,7 @@ class ContainerAdmission {
   std::string project_;
   // See ProjectDefinition.
   std::map<std::string, std::string> volumes_;
+  std::set<std::string> built_services_;
   ProjectRecord record_;
   // By id.
   std::map<std::string, std::string> policies_;

@@ -30,6 +30,7 @@ std::vector<std::string> docker_command(std::vector<std::string> words) {
 ServiceDefinition service_definition_in(const JsonTree& json) {
   ServiceDefinition service;
   service.image = json_text(json, "image");
+  service.has_build = !json_field(json, "build").is_null();
   for (const JsonTree& mount : json_field(json, "volumes")) {
     const std::string type = json_text(mount, "type");
     const std::string source = json_text(mount, "source");

@@ -18,6 +18,7 @@ namespace quorate::volume {
 struct ServiceDefinition {
   // Empty if it is only built.
   std::string image;
+  bool has_build = false;
   std::set<std::string> bound_paths;
   // The paths in the container at which it mounts anything, and those with an anonymous volume.
   std::set<std::string> targets;

@@ -77,7 +77,7 @@ Result<JsonTree> inspect_image(const std::string& image) {
 }
 
 Result<ServiceRecord> record_image(const std::string& project, const std::string& name,
-                                   const std::string& id) {
+                                   const std::string& id, bool may_be_built) {
   const Result<JsonTree> image = inspect_image(id);
   if (!image) return fail(image);
   const JsonTree& labels = json_field(json_field(*image, "Config"), "Labels");
@@ -88,7 +88,23 @@ Result<ServiceRecord> record_image(const std::string& project, const std::string
     if (ImageName(each.get<std::string>()).repository == ImageName(name).repository)
       record.digest = each.get<std::string>();
   }
+  // Not every builder sets the label.
+  record.is_built |= may_be_built && record.digest.empty();
   return record;
+}
+
+Result<void> build_images(const ProjectDirectory& directory, const ProjectDefinition& definition,
+                          const ProjectRecord& record) {
+  std::vector<std::string> words{"build", "--"};
+  const std::size_t fixed_words = words.size();
+  for (const auto& [key, service] : definition.services) {
+    const auto found = record.services.find(key);
+    if (service.has_build && found != record.services.end() && found->second.is_built)
+      words.push_back(key);
+  }
+  if (words.size() == fixed_words) return {};
+  spdlog::info("Building the project's images.");
+  return directory.compose(std::move(words), {});
 }
 
 Result<std::string> provide_images(const ProjectDirectory& directory,

@@ -84,7 +84,7 @@ Result<ProjectRecord> record_at_rest(const ProjectDirectory& directory,
         ServiceRecord{.image = project.name + "-" + name, .is_built = true};
     if (!service.image.empty())
       entry = record_image(project.name, service.image,
-                           has_container ? container->image_id : service.image);
+                           has_container ? container->image_id : service.image, service.has_build);
     if (!entry && entry.error().code == ErrorCode::not_found) continue;
     if (!entry) return fail(entry);
     // An interrupted call may have removed the container.

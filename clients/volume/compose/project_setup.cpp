@@ -30,6 +30,10 @@ Result<void> ProjectSetup::create(const ProjectDirectory& directory) {
   Result<std::string> pinned = provide_images(directory, definition, project_.record);
   if (!pinned) return fail(pinned);
   project_.pinned_definition = std::move(*pinned);
+  if (!has_built_) {
+    if (auto built = build_images(directory, definition, project_.record); !built) return built;
+    has_built_ = true;
+  }
   // The definition's pull_policy could move a tag again.
   return directory.compose({"create", "--pull", "missing"}, project_.pinned_definition);
 }

@@ -45,6 +45,7 @@ class ProjectSetup {
   ContainerWatch& watch_;
   CreatedProject project_;
   bool has_cleared_ = false;
+  bool has_built_ = false;
   // The unreplicated Docker volumes from before this ownership, which may have the user's data.
   std::set<std::string> older_volumes_;
 };
