@@ -180,18 +180,29 @@ def test_the_users_own_commands_work(machines, uploader, owner):
     assert find_owner(machines) == owner
 
 
-def test_a_new_named_volume_is_replicated_and_what_the_ordinary_one_had_is_kept(machines, uploader, owner):
+def test_a_new_named_volume_is_replicated_before_it_is_used(machines, uploader, owner):
     owner.put(f"{DIRECTORY}/compose.yaml",
               DEFINITION.replace("always\n", "always\n    volumes: [more:/data]\n") + "  more:\n")
-    compose(owner, "up -d", status=None)
+    owner.wait_for("docker volume inspect wiki_more")
+    compose(owner, "up -d")
     owner.wait_for("quorate volume ls wiki .volumes/more | grep seed")
+
+
+def test_an_ordinary_volume_is_replaced_and_what_it_had_is_kept(machines, uploader, owner):
+    """The host is paused, so that Compose is faster."""
+    owner.run(f"""cd {DIRECTORY}; docker compose --progress quiet rm --stop --force tunnel
+host=$(systemctl show -p MainPID --value {UNIT}); kill -STOP $host
+docker volume rm wiki_more; docker volume create --label com.docker.compose.project=wiki wiki_more; kill -CONT $host""")
+    compose(owner, "up -d", status=None)
     owner.wait_for("quorate status | grep 'wiki_more was not replicated'")
     owner.run("cat /var/cache/quorate/run-wiki/set-aside-*/seed")
-    uploader.check("a new volume")
+    uploader.check("an ordinary volume")
 
 
 def test_an_invalid_definition_can_be_mended(machines, uploader, owner):
-    owner.run(f"echo 'nonsense: 1' >>{DIRECTORY}/compose.yaml; quorate volume move wiki")
+    owner.run(f"echo 'nonsense: 1' >>{DIRECTORY}/compose.yaml")
+    owner.wait_for("quorate status | grep 'A takeover would fail.*nonsense'")
+    owner.run("quorate volume move wiki")
     successor = find_owner(machines)
     successor.wait_for("! quorate status >status && grep '4 times in a row.*nonsense' status")
     successor.run(f"sed -i /nonsense/d {DIRECTORY}/compose.yaml")

@@ -3,6 +3,7 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "clients/volume/compose/project_images.hpp"
@@ -12,12 +13,17 @@ namespace quorate::volume {
 
 void ContainerAdmission::adopt(const CreatedProject& project) {
   project_ = project.definition.name;
-  volumes_ = project.definition.volumes;
-  for (const auto& [name, service] : project.definition.services) {
-    if (service.has_build) built_services_.insert(name);
-  }
   record_ = project.record;
   admitted_.clear();
+  expect(project.definition);
+}
+
+void ContainerAdmission::expect(const ProjectDefinition& definition) {
+  if (definition.name != project_) return;
+  volumes_ = definition.volumes;
+  services_ = definition.services;
+  const auto names = volumes_ | std::views::keys;
+  watch_.include(project_, {names.begin(), names.end()});
 }
 
 // The steps that may wait for the cluster come last.
@@ -50,7 +56,11 @@ Result<std::vector<Container>> ContainerAdmission::survey() {
   }
   policies_ = std::move(policies);
   if (project_.empty()) return containers;
-  if (auto replaced = replace_removed_volumes(); !replaced) return fail(replaced);
+  if (auto replaced = create_missing_volumes(); !replaced) return fail(replaced);
+  std::erase_if(record.services, [&](const auto& each) {
+    return !services_.contains(each.first) &&
+           std::ranges::count(*containers, each.first, &Container::service) == 0;
+  });
   if (auto stored = store(std::move(record)); !stored) return fail(stored);
   admitted_ = std::move(admitted);
   return containers;
@@ -80,8 +90,9 @@ Result<void> ContainerAdmission::admit(const Container& container, ProjectRecord
                     "do not use the host's network.");
   }
   // Compose names an image so if the definition does not.
-  const bool may_be_built = built_services_.contains(container.service) ||
-                            container.image == project_ + "-" + container.service;
+  const bool may_be_built =
+      (services_.contains(container.service) && services_.at(container.service).has_build) ||
+      container.image == project_ + "-" + container.service;
   Result<ServiceRecord> service =
       record_image(project_, container.image, container.image_id, may_be_built);
   if (!service) return fail(service);
@@ -122,29 +133,18 @@ Result<void> ContainerAdmission::admit_mounts(const Container& container,
   return {};
 }
 
-// After `docker compose down -v`, the next `up` would create ordinary ones.
-Result<void> ContainerAdmission::replace_removed_volumes() const {
+// After an edit, or `docker compose down -v`, the next `up` would create ordinary ones.
+Result<void> ContainerAdmission::create_missing_volumes() const {
   for (const auto& [name, key] : volumes_) {
     const Result<DockerVolume> volume = DockerVolume::find(name, host_.directory);
     if (!volume) return fail(volume);
     if (volume->kind != DockerVolume::Kind::missing) continue;
     if (auto created = create_bound_volume(directory_, project_, name, key); !created)
       return created;
-    spdlog::warn("The Docker volume {} was removed. It is back, with the files in {}/{}.", name,
-                 kVolumesDirectory, key);
+    spdlog::info("Created the Docker volume {}, with the files in {}/{}.", name, kVolumesDirectory,
+                 key);
   }
   return {};
-}
-
-Result<void> ContainerAdmission::prune(const std::vector<Container>& containers) {
-  const Result<ProjectDefinition> definition = directory_.load_definition();
-  if (!definition) return fail(definition);
-  ProjectRecord record = record_;
-  std::erase_if(record.services, [&](const auto& each) {
-    return !definition->services.contains(each.first) &&
-           std::ranges::count(containers, each.first, &Container::service) == 0;
-  });
-  return store(std::move(record));
 }
 
 Result<void> ContainerAdmission::store(ProjectRecord record) {

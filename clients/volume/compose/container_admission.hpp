@@ -22,14 +22,14 @@ class ContainerAdmission {
   Result<std::vector<Container>> survey();
   // Why the last survey has killed a container, or would if it ran. Usually empty.
   const std::string& objection() const { return objection_; }
-  // Forgets the services that have neither a container nor a definition any more.
-  Result<void> prune(const std::vector<Container>& containers);
+  // Prepares for the user's next `up`, which takes effect with the next survey.
+  void expect(const ProjectDefinition& definition);
 
  private:
   Result<void> admit(const Container& container, ProjectRecord& record) const;
   Result<void> admit_mounts(const Container& container, ServiceRecord& service) const;
   void refuse_unfenced(const std::vector<Container>& containers);
-  Result<void> replace_removed_volumes() const;
+  Result<void> create_missing_volumes() const;
   Result<void> store(ProjectRecord record);
 
   const HostOptions& host_;
@@ -39,7 +39,7 @@ class ContainerAdmission {
   std::string project_;
   // See ProjectDefinition.
   std::map<std::string, std::string> volumes_;
-  std::set<std::string> built_services_;
+  std::map<std::string, ServiceDefinition> services_;
   ProjectRecord record_;
   // By id.
   std::map<std::string, std::string> policies_;

@@ -108,6 +108,10 @@ Result<ProjectDefinition> ProjectDirectory::load_definition() const {
   return project;
 }
 
+std::string ProjectDirectory::stamp_of_definition() const {
+  return run({"sh", "-c", "stat -L -c '%n %i %z' .env *compose*.y*ml || true"}).value_or("");
+}
+
 Result<void> ProjectDirectory::compose(std::vector<std::string> words,
                                        const std::string& definition) const {
   if (!definition.empty())

@@ -46,6 +46,8 @@ class ProjectDirectory {
   const std::filesystem::path& path() const { return path_; }
 
   Result<ProjectDefinition> load_definition() const;
+  // Changes when a file with one of the usual names does. Empty if it cannot tell.
+  std::string stamp_of_definition() const;
   // Unless `definition` is empty, it takes the place of the project's files.
   Result<void> compose(std::vector<std::string> words, const std::string& definition) const;
   // Stops the services in the order of their dependencies. It needs no valid definition.

@@ -18,7 +18,6 @@ constexpr std::chrono::seconds kSettledRoundPause{1};
 constexpr std::chrono::milliseconds kUnsettledRoundPause{250};
 // The user is mending the files, and waits for the result.
 constexpr std::chrono::seconds kBadFilesPause{3};
-constexpr std::chrono::seconds kPrunePause{10};
 // For Compose itself, besides the containers' own times.
 constexpr std::chrono::seconds kComposeStopTime{10};
 // After this long without Docker, a container could have started unseen, or cannot be restarted.
@@ -35,6 +34,7 @@ ProjectRun::ProjectRun(const HostOptions& host, const ComposeOptions& options,
       setup_(host, options, watch),
       admission_(host, options, watch),
       states_(host.supervision.restarts, surroundings_.can_work),
+      definition_(host.directory),
       status_{.failures = failures},
       job_([&watch] { watch.wake(); }) {}
 
@@ -136,17 +136,18 @@ void ProjectRun::supervise(const DockerNews& news) {
           containers_, std::back_inserter(project.failed),
           [](const Container& each) { return each.is_service() && each.is_running; });
   }
-  if (project.lacks_container && now >= prune_due_) {
-    prune_due_ = now + kPrunePause;
-    [[maybe_unused]] const Result<void> pruned = admission_.prune(containers_);
+  if (const std::optional<ProjectDefinition> edited = definition_.take_change()) {
+    admission_.expect(*edited);
+    watch_.wake();
   }
   if (project.failed.empty()) {
+    const std::string& remark = definition_.problem().empty() ? note_ : definition_.problem();
     phase_ = Phase::running;
     if (project.state != RunState::running) sound_since_ = now;
     // A user who stops a service takes the matter in hand.
     if (project.state == RunState::exited || now - sound_since_ >= FailureStreak::kLongestPause)
       status_.failures = {};
-    report(project.state, project.problem.empty() ? note_ : project.problem);
+    report(project.state, project.problem.empty() ? remark : project.problem);
   } else if (phase_ == Phase::running) {
     note_failure(Phase::failing, project.problem, project.exit_code);
   } else if (may_retry()) {

@@ -8,6 +8,7 @@
 
 #include "clients/volume/compose/background_job.hpp"
 #include "clients/volume/compose/container_admission.hpp"
+#include "clients/volume/compose/definition_watch.hpp"
 #include "clients/volume/compose/service_states.hpp"
 #include "clients/volume/host/health_check.hpp"
 #include "clients/volume/host/hosted_application.hpp"
@@ -70,6 +71,7 @@ class ProjectRun {
   ProjectSetup setup_;
   ContainerAdmission admission_;
   ServiceStates states_;
+  DefinitionWatch definition_;
   std::unique_ptr<HealthCheck> health_;
   ProjectStatus status_;
   Phase phase_ = Phase::down;
@@ -85,7 +87,6 @@ class ProjectRun {
   std::string last_failure_;
   SteadyTime retry_at_;
   SteadyTime sound_since_ = SteadyTime::clock::now();
-  SteadyTime prune_due_;
   BackgroundJob job_;
 };
 

@@ -49,9 +49,7 @@ ProjectState ServiceStates::judge(const ProjectRecord& record,
   }
   runs_ = std::move(runs);
   for (const auto& [name, service] : record.services) {
-    if (services.contains(name)) continue;
-    project.lacks_container = true;
-    if (!finished_services_.contains(name))
+    if (!services.contains(name) && !finished_services_.contains(name))
       note_state(project, ServiceState::exited, name, "has no container.");
   }
   if (!is_any_running && project.state == ServiceState::running && !project.is_unsettled) {

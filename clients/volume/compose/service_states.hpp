@@ -22,8 +22,6 @@ struct ProjectState {
   std::uint8_t exit_code = 0;
   // Those that the host should start again.
   std::vector<Container> failed = {};
-  // A service of the record has no container.
-  bool lacks_container = false;
   // The verdict may change without an event of Docker.
   bool is_unsettled = false;
 };
