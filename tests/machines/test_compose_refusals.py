@@ -93,6 +93,7 @@ def test_an_import_that_was_interrupted_continues(lab, machine):
     check_refused(machine, RUN, "differs from the Docker volume")
     machine.run(f"rm -r {DIRECTORY}/.volumes/data; {RUN}")
     assert "newer" in show(lab)
+    assert "runs with these options already" in machine.run(RUN)
 
 
 def test_with_sync_response_a_published_port_is_refused(lab, machine):

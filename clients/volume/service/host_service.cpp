@@ -78,6 +78,12 @@ Result<void> install_host_service(ApiClient& server, HostOptions options,
   if (auto checked = installed ? check_change(*installed, options) : prepare_host(server, options);
       !checked)
     return checked;
+  UnitSettings settings = unit_settings_of(options, arguments);
+  settings.precedes_docker = runs_containers;
+  if (unit.runs_with(settings)) {
+    std::cout << "The service " << unit.name() << " runs with these options already.\n";
+    return {};
+  }
   if (auto free = check_cluster_and_address(server, options); !free) return free;
   if (!installed) {
     if (auto taken = take_directory(server, options); !taken) return taken;
@@ -85,8 +91,6 @@ Result<void> install_host_service(ApiClient& server, HostOptions options,
   const Result<HostLogin> login = create_host_login(server, options.name);
   if (!login) return fail(login);
   if (!installed) guard_directory(options.directory);
-  UnitSettings settings = unit_settings_of(options, arguments);
-  settings.precedes_docker = runs_containers;
   const Result<std::string> report = unit.install(settings, login->options);
   if (!report) return fail(report);
   if (!login->token_id.empty()) {
@@ -95,6 +99,8 @@ Result<void> install_host_service(ApiClient& server, HostOptions options,
   }
   std::cout << "The service " << unit.name() << " runs, and starts with this machine. " << *report
             << "\n";
+  if (!options.working_directory.empty())
+    std::cout << "Your shell is in the directory beneath the volume. Enter it again with cd.\n";
   return {};
 }
 

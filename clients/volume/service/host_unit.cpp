@@ -105,6 +105,13 @@ std::optional<std::filesystem::path> HostUnit::installed_directory() const {
   return line.substr(kDropInHeading.size());
 }
 
+bool HostUnit::runs_with(const UnitSettings& settings) const {
+  std::ifstream file(drop_in());
+  return std::string(std::istreambuf_iterator<char>(file), {}) == drop_in_text(settings) &&
+         systemctl({"is-active", "--quiet", name()}) &&
+         systemctl({"is-enabled", "--quiet", name()});
+}
+
 // The drop-in comes first, so that an interrupted call can be repeated.
 Result<std::string> HostUnit::install(const UnitSettings& settings,
                                       const ClientOptions& login) const {

@@ -37,6 +37,8 @@ class HostUnit {
   // Returns nullopt unless install() has set it up.
   std::optional<std::filesystem::path> installed_directory() const;
 
+  // Whether its host runs, and has these settings already.
+  bool runs_with(const UnitSettings& settings) const;
   // Starts it now, or again, and at every boot. Returns what the host then reports.
   Result<std::string> install(const UnitSettings& settings, const ClientOptions& login) const;
   Result<void> stop() const;
