@@ -85,6 +85,14 @@ def act(machine, step):
         machine.run(step) if isinstance(step, str) else step(machine)
 
 
+def move_to(machine, machines, uploader):
+    if find_owner(machines) != machine:
+        machine.wait_for(f"quorate volume move wiki --to {machine.name}")
+    machine.wait_for(WEB_PROCESS)
+    uploader.wait_for_progress()
+    return machine
+
+
 def other_than(machine, machines):
     return [each for each in machines if each != machine]
 
@@ -135,6 +143,7 @@ def test_all_machines_lose_power(machines, uploader, owner):
 
 def test_a_container_that_docker_starts_on_a_standby_is_ended(machines, uploader, owner):
     """The host is paused, as if the power had failed before it saw the new containers."""
+    owner = move_to(machines[0], machines, uploader)
     owner.run(f"kill -STOP $(systemctl show -p MainPID --value {UNIT})")
     owner.run("docker update --restart always wiki-web-1 wiki-tunnel-1")
     owner.cut_power()
@@ -144,6 +153,11 @@ def test_a_container_that_docker_starts_on_a_standby_is_ended(machines, uploader
     wait_settled(owner)
     owner.run(f"{RUNS_NOTHING} && [ -z \"$(ls -A {DIRECTORY})\" ]")
     uploader.check("a power cut with restart policies")
+    # Docker 20.10 now miscounts the volume's users, and keeps the mount of the next ownership.
+    for machine in owner, machines[1], owner:
+        move_to(machine, machines, uploader)
+    assert find_owner(machines) == owner
+    owner.run("systemctl restart docker")
 
 
 def test_the_same_containers_continue_after_the_cluster_was_away(machines, uploader, owner):
@@ -267,7 +281,8 @@ def test_a_restore_takes_back_an_upgrade(lab, machines, uploader, owner):
     assert show(lab) == before
 
 
-def test_after_leaving_the_project_runs_without_quorate(lab, machines):
+def test_after_leaving_the_project_runs_without_quorate(lab, machines, uploader):
+    uploader.close()
     before, (*others, last) = show(lab), machines
     leave = block(PAGE, "volume leave").strip()
     assert "still has a host" in last.run(f"{leave} --keep-files", status=1)

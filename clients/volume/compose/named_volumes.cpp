@@ -1,9 +1,11 @@
 #include "clients/volume/compose/named_volumes.hpp"
 
+#include <spdlog/spdlog.h>
 #include <sys/stat.h>
 
 #include "clients/cpp/api_client.hpp"
 #include "clients/fuse/child_program.hpp"
+#include "clients/fuse/mount_point.hpp"
 #include "clients/volume/compose/containers.hpp"
 #include "clients/volume/copy/originals.hpp"
 #include "clients/volume/host/path_checks.hpp"
@@ -102,6 +104,22 @@ Result<void> create_bound_volume(const ProjectDirectory& directory, const std::s
 Result<void> remove_docker_volume(const std::string& name) {
   return tell_docker(
       {.method = "DELETE", .path = "/volumes/" + url_encoded(name), .time = kVolumeRemovalTime});
+}
+
+// Docker counts a volume's users, and 20.10 miscounts after a mount has failed, as on a
+// standby. Until it restarts, it then neither removes the volume nor mounts it again.
+// The dead mount stays beneath the new one, since Docker
+// would otherwise give containers its own empty directory.
+Result<void> clear_bound_volume(const ProjectDirectory& directory, const DockerVolume& volume,
+                                const std::string& key) {
+  const Result<void> removed = remove_docker_volume(volume.name);
+  if (removed || !mount::has_dead_mount(volume.files)) return {};
+  spdlog::info("Mounting the Docker volume {} again. {}", volume.name, removed.error().message);
+  const std::filesystem::path below = std::filesystem::path(kVolumesDirectory) / key;
+  if (auto made = directory.create_directory(below); !made) return made;
+  const Result<std::string> bound = child::run_program(
+      {.words = {"mount", "--no-canonicalize", "--bind", directory.path() / below, volume.files}});
+  return bound ? Result<void>() : fail(bound);
 }
 
 Result<void> copy_docker_volume(const DockerVolume& volume, const std::filesystem::path& copy) {

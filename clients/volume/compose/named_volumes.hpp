@@ -27,7 +27,7 @@ struct DockerVolume {
   Kind kind = Kind::missing;
   // Empty unless Compose has created it.
   std::string project = {};
-  // Where an ordinary one has its files.
+  // Where an ordinary one has its files, and where Docker mounts any other.
   std::filesystem::path files = {};
 };
 
@@ -39,6 +39,10 @@ Result<void> create_bound_volume(const ProjectDirectory& directory, const std::s
                                  const std::string& name, const std::string& key);
 // Fails if a container has it. The files of a bound one stay.
 Result<void> remove_docker_volume(const std::string& name);
+// Removes a bound one that a former ownership has left. If Docker keeps it, makes sure that it
+// leads to the present mount.
+Result<void> clear_bound_volume(const ProjectDirectory& directory, const DockerVolume& volume,
+                                const std::string& key);
 
 // Copies an ordinary one that nothing writes to, compares the copy, and flushes it. Neither path is
 // in a mounted volume. An equal copy that is there already is kept.

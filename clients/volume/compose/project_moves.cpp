@@ -139,7 +139,9 @@ Result<void> remove_leftovers_of_host(const std::filesystem::path& directory) {
   for (const JsonTree& each : json_field(*volumes, "Volumes")) {
     const std::filesystem::path device = json_text(json_field(each, "Options"), "device");
     if (device.parent_path() != directory / kVolumesDirectory) continue;
-    if (auto removed = remove_docker_volume(json_text(each, "Name")); !removed) return removed;
+    // See clear_bound_volume().
+    if (const Result<void> removed = remove_docker_volume(json_text(each, "Name")); !removed)
+      spdlog::warn("Restart Docker, which still holds a volume. {}", removed.error().message);
   }
   return {};
 }

@@ -90,8 +90,8 @@ Result<void> ProjectSetup::clear_former_ownership(const ProjectDirectory& direct
       older_volumes_.insert(name);
     } else if (const Result<DockerVolume> own = DockerVolume::find(name, directory.path());
                own && own->kind == DockerVolume::Kind::replicated) {
-      // A container outside the project may have it, and then it stays.
-      [[maybe_unused]] const Result<void> removed = remove_docker_volume(name);
+      const std::string& key = project_.definition.volumes.at(name);
+      if (auto renewed = clear_bound_volume(directory, *own, key); !renewed) return renewed;
     }
   }
   return {};
