@@ -113,6 +113,7 @@ class HostProcess {
   }
 
   Result<void> open() {
+    const SteadyTime started_at = mount::Clock::now();
     const VolumeOpening opening(options_, cluster_, application_);
     if (auto held = hold_workload(); !held) return held;
     if (auto free = opening.check_address(); !free) return free;
@@ -129,6 +130,7 @@ class HostProcess {
     follower_ = create_follower(cache_, link_.emplace(cluster_, volume->address));
     standby_.emplace(parts(), *follower_,
                      StandbyOptions{.yields = options_.yields,
+                                    .started_at = started_at,
                                     .check_host = [this] { return tend_standby(); },
                                     .holds_back = [this] { return holds_back(); }});
     space_.emplace(cache_.path);
