@@ -143,6 +143,7 @@ void ProjectRun::supervise(const DockerNews& news) {
   if (project.failed.empty()) {
     const std::string& remark = definition_.problem().empty() ? note_ : definition_.problem();
     phase_ = Phase::running;
+    retry_at_ = {};
     if (project.state != RunState::running) sound_since_ = now;
     // A user who stops a service takes the matter in hand.
     if (project.state == RunState::exited || now - sound_since_ >= FailureStreak::kLongestPause)
@@ -198,6 +199,8 @@ bool ProjectRun::may_retry() {
 }
 
 void ProjectRun::begin_stop() {
+  // As for a command, an end that was asked for leaves no failure with the leader.
+  if (!is_leaving_) status_.report.failures = 0;
   begin(Phase::stopping, [this,
                           project = admission_.record().name](const ProjectDirectory& directory) {
     if (!project.empty()) std::ignore = directory.stop(project);
