@@ -5,6 +5,7 @@ and something else without the option.
 """
 
 import contextlib
+import os
 import re
 import select
 import socket
@@ -34,7 +35,10 @@ ARGUMENTS = {
     "run": "shop empty --cache cache", "volume ls": "shop", "volume export": "shop out", "volume move": "shop",
     "volume restore": "shop --at 1 --yes", "migrate": "migrations", "sql": "VALUES(1)", "history on": "t",
     "history off": "t", "history keep": "--time 1h", "undo": "1", "restore": "--db out.db",
+    "volume leave": "shop migrations --keep-files",
 }
+# Other users are refused before any request.
+LEFT_OUT = [] if os.geteuid() == 0 else ["volume leave"]
 
 
 def options_of(command):
@@ -83,7 +87,7 @@ def receive(process, listeners, authority):
     return None
 
 
-@pytest.mark.parametrize("command", [name for name in LEAVES if "--url" in options_of(name)])
+@pytest.mark.parametrize("command", [name for name in LEAVES if "--url" in options_of(name) and name not in LEFT_OUT])
 def test_a_client_command(tmp_path, authorities, command):
     (tmp_path / "password").write_text("a password\n")
     (tmp_path / "migrations").mkdir()
@@ -162,7 +166,7 @@ def test_the_commands_that_set_up_a_node(tmp_path):
         node.url = f"https://{chosen['--listen']}"
         node.launch([BINARY, *words_of(command, chosen), *arguments]).wait_ready()
 
-    assert [name for name in LEAVES if "--service" in TREE[name]] == ["cluster init", "cluster join"]
+    assert [name for name in LEAVES if "--service" in TREE[name]] == ["cluster init", "cluster join", "run"]
     environment = commands.environment(**variables_of(values("ignored")))
     with (ServerProcess(tmp_path / "first.log", tmp_path, environment) as first,
           ServerProcess(tmp_path / "second.log", tmp_path, environment) as second):
