@@ -97,6 +97,7 @@ def test_totals_and_foreign_keys_in_both_directions(shop):
     page.wait_text("120 rows in all")
     page.press("Next page")
     page.wait_text("Page 2, 50 rows")
+    page.wait("find('Edit row 51')")
     page.press("Go to customer 2")
     page.wait_text("Grace", "1 matching row in all")
     page.press("Edit row 2")

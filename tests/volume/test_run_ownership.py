@@ -97,7 +97,8 @@ def test_a_held_call_does_not_return_when_its_host_is_killed(cluster, host):
 
 
 def test_a_stop_that_cannot_commit_fails(cluster, host):
-    owner = host(command=python_command(MAPPER), lease_ms=SHORT_LEASE_MS)
+    last_words = "signal.signal(signal.SIGTERM, lambda *_: (pages.write(b'later'), os._exit(0)))"
+    owner = host(command=python_command(last_words + MAPPER), lease_ms=SHORT_LEASE_MS)
     wait_command(owner)
     with outage(cluster):
         owner.process.terminate()
