@@ -1,12 +1,17 @@
 #include "clients/volume/host/standby.hpp"
 
 #include <algorithm>
-#include <thread>
+#include <utility>
+
+#include "core/util/waiting.hpp"
 
 namespace quorate::volume {
 namespace {
 
 constexpr mount::Millis kStandbyPause{125};
+// Each round costs the leader two reads, so those of an idle volume are further apart.
+constexpr mount::Millis kIdleStandbyPause{500};
+constexpr mount::Millis kIdleTime{3'000};
 constexpr mount::Millis kYieldTime{5'000};
 // After this long without the cluster, the shortest lease may have lapsed through no fault of its
 // owner, who then gets some time to renew it.
@@ -22,7 +27,7 @@ Standby::Standby(HostParts host, Follower& follower, const StandbyOptions& optio
       holds_back_(options.holds_back),
       checked_at_(options.started_at),
       yields_until_(options.yields ? mount::Clock::now() + kYieldTime : SteadyTime()),
-      current_at_(mount::Clock::now()) {}
+      due_at_(mount::Clock::now() + kStandbyPause) {}
 
 Result<bool> Standby::wait_for_volume() {
   while (!host_.application.poll_stop_request()) {
@@ -35,9 +40,10 @@ Result<bool> Standby::wait_for_volume() {
         host_.application.announce("Standing by. The cache is catching up.");
       continue;
     }
-    current_at_ = mount::Clock::now();
-    // This also finds a takeover whose response was lost.
     const VolumeState state = follower_.progress().state;
+    const mount::Millis pause = pause_after(state);
+    due_at_ = mount::Clock::now() + pause;
+    // This also finds a takeover whose response was lost.
     if (state.owner.mount == host_.lease.owner().mount) {
       if (!state.is_importing) return true;
       release_volume(host_);
@@ -46,13 +52,22 @@ Result<bool> Standby::wait_for_volume() {
     if (!is_taken || (*is_taken && !obeys(VolumeRule::catch_up_first))) return is_taken;
     if (*is_taken) continue;
     announce(state);
-    std::this_thread::sleep_for(kStandbyPause);
+    poll_until(mount::Clock::now() + pause, kStandbyPause,
+               [this] { return host_.application.poll_stop_request(); });
   }
   return false;
 }
 
+mount::Millis Standby::pause_after(const VolumeState& state) {
+  const SteadyTime now = mount::Clock::now();
+  if (std::exchange(version_, state.version) != state.version || state.owner.mount == 0 ||
+      state.is_move_requested || now < grace_until_)
+    busy_at_ = now;
+  return now < busy_at_ + kIdleTime ? kStandbyPause : kIdleStandbyPause;
+}
+
 mount::Millis Standby::lag() const {
-  const SteadyTime due = current_at_.load() + kStandbyPause;
+  const SteadyTime due = due_at_;
   return std::max(std::chrono::floor<mount::Millis>(mount::Clock::now() - due), mount::Millis(0));
 }
 

@@ -35,6 +35,7 @@ class Standby {
  private:
   Result<bool> try_to_take(const VolumeState& state);
   Result<bool> send_take(bool is_probe);
+  mount::Millis pause_after(const VolumeState& state);
   void note_outage();
   void announce(const VolumeState& state);
 
@@ -46,7 +47,11 @@ class Standby {
   // Before these times, it takes no volume that is free, and none from a silent owner.
   SteadyTime yields_until_;
   SteadyTime grace_until_;
-  std::atomic<SteadyTime> current_at_;
+  // When the cache should next be found current.
+  std::atomic<SteadyTime> due_at_;
+  // The volume's, at the last round, and when it was last seen to change.
+  std::uint64_t version_ = 0;
+  SteadyTime busy_at_ = mount::Clock::now();
   bool may_own_ = false;
   bool has_announced_ = false;
 };
