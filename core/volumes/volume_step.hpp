@@ -54,8 +54,8 @@ struct MoveStep {
   MountId mount = 0;
 };
 
-// Frees a bounded number of detached blocks and old tombstones, as commits also do. It leaves the
-// version as it is.
+// Frees a bounded number of detached blocks and old tombstones, and gives back free pages, as
+// commits also do. It leaves the version as it is.
 struct CollectStep {};
 
 // Asks that no other standby gets the volume once it is free, while this one is current. Only the

@@ -8,6 +8,7 @@
 #include "core/volumes/volume_rules.hpp"
 #include "engines/sqlite/volumes/volume_changes.hpp"
 #include "engines/sqlite/volumes/volume_garbage.hpp"
+#include "engines/sqlite/volumes/volume_space.hpp"
 
 namespace quorate::volume {
 namespace {
@@ -50,14 +51,26 @@ StepOutcome VolumeWriter::run(const VolumeStep& step) {
   VolumeHead head = read_volume_head(*tables_, *notes_);
   const Verdict verdict = perform(step, head);
   if (verdict == Verdict::done) write_volume_head(*tables_, head);
-  return {
-      .verdict = verdict, .has_garbage = has_garbage(*tables_, head.state), .state = head.state};
+  const bool has_surplus = verdict == Verdict::done && give_back_space(step);
+  return {.verdict = verdict,
+          .has_garbage = has_surplus || has_garbage(*tables_, head.state),
+          .state = head.state};
+}
+
+bool VolumeWriter::give_back_space(const VolumeStep& step) {
+  const std::uint64_t surplus = surplus_pages(*tables_);
+  const bool is_commit = std::holds_alternative<CommitStep>(step.action);
+  const bool collects = is_commit || std::holds_alternative<CollectStep>(step.action);
+  const std::uint64_t pages = collects ? pages_to_give_back(surplus, is_commit) : 0;
+  if (pages != 0) run_pragma_("PRAGMA incremental_vacuum(" + std::to_string(pages) + ")");
+  return surplus > pages;
 }
 
 VolumeState VolumeWriter::create(const CreateStep& step) {
   constexpr std::uint32_t kRootMode = S_IFDIR | 0755;
   if (history_.settings().is_on())
     throw ThrownError(not_a_volume("The database is not a volume, and has a history of rows."));
+  run_pragma_("PRAGMA auto_vacuum = incremental");
   create_volume_schema(database_);
   // These are not kept, because the schema may yet be rolled back.
   VolumeTables tables(database_);

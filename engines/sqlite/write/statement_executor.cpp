@@ -34,7 +34,11 @@ StatementExecutor::StatementExecutor(Connection& connection, PageCopy& copy, Row
       schema_memory_(connection.handle()),
       settle_(connection.database(), "SAVEPOINT _cluster_settle"),
       settled_(connection.database(), "RELEASE _cluster_settle"),
-      volume_writer_(connection.database(), copy, recorder.history()) {}
+      volume_writer_(connection.database(), copy, recorder.history(),
+                     [&session](const std::string& sql) {
+                       if (const Result<bool> done = session.try_run(sql, {}); !done)
+                         throw ThrownError(done.error());
+                     }) {}
 
 void StatementExecutor::begin_transaction() {
   inserted_before_undone_.reset();
