@@ -92,6 +92,20 @@ def test_an_export_is_one_instant_and_grants_nothing(cluster, name, host, tmp_pa
     assert sorted(os.listdir(out)) == ["first", "go", "link", "program", "second", "twin"]
 
 
+@pytest.mark.skipif(os.geteuid() != 0, reason="only root can give files away")
+def test_an_export_by_root_keeps_the_user_who_ran_the_host(cluster, name, host, tmp_path):
+    host(prefix=["setpriv", "--regid=4321", "--clear-groups"]).shell("touch theirs roots; chgrp 4321 theirs; chgrp 0 roots")
+    quorate(cluster, "volume", "export", name, tmp_path / "out")
+    assert {each.name: each.stat().st_gid for each in (tmp_path / "out").iterdir()} == {"theirs": 4321, "roots": 0}
+
+
+def test_an_export_fills_a_new_file_system(cluster, name, host, tmp_path):
+    host().shell("touch file")
+    (tmp_path / "out/lost+found").mkdir(parents=True)
+    quorate(cluster, "volume", "export", name, tmp_path / "out")
+    assert sorted(os.listdir(tmp_path / "out")) == ["file", "lost+found"]
+
+
 def test_a_move_needs_a_standby_and_waits_for_it(cluster, name, host, standby):
     first = host(command=["sleep", "infinity"])
     first.shell("echo kept >file")

@@ -4,6 +4,7 @@
 
 #include "clients/volume/copy/copy_progress.hpp"
 #include "clients/volume/sync/follower.hpp"
+#include "clients/volume/tree/running_user.hpp"
 
 namespace quorate::volume {
 namespace {
@@ -16,6 +17,7 @@ class ChoosingLink final : public VolumeLink {
   Result<VolumeReply> try_query(const VolumeQuery& query) override {
     Result<VolumeReply> reply = link_.query(query);
     if (reply) {
+      note_top(*reply);
       paths_.filter(query, *reply);
       reply->state.owner = {.mount = DetachedTree::kOwner};
     } else {
@@ -29,11 +31,20 @@ class ChoosingLink final : public VolumeLink {
   }
 
   const std::optional<Error>& failure() const { return failure_; }
+  const InodeRow& top() const { return top_; }
 
  private:
+  void note_top(const VolumeReply& reply) {
+    for (const Change& change : reply.changes) {
+      const auto* const row = std::get_if<InodeRow>(&change);
+      if (row != nullptr && row->id == kRootInode) top_ = *row;
+    }
+  }
+
   PatientLink& link_;
   PathChoice& paths_;
   std::optional<Error> failure_;
+  InodeRow top_;
 };
 
 }  // namespace
@@ -56,8 +67,7 @@ Result<std::unique_ptr<DetachedTree>> fetch_private_copy(PatientLink& link, Path
       return fail(ErrorCode::precondition_failed, "The volume's import is not complete.");
   }
   if (auto complete = paths.check_complete(); !complete) return fail(complete);
-  return std::make_unique<DetachedTree>(
-      follower->into_tree({.user = ::geteuid(), .group = ::getegid()}));
+  return std::make_unique<DetachedTree>(follower->into_tree(last_running_user(choosing.top())));
 }
 
 }  // namespace quorate::volume

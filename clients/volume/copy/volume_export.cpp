@@ -59,7 +59,7 @@ bool set_owner_and_mode(const File& file, uid_t user, mode_t mode) {
 
 Result<void> check_export_directory(const std::filesystem::path& directory) {
   if (::access(directory.c_str(), F_OK) != 0 && errno == ENOENT) return {};
-  const Result<std::vector<std::string>> names = names_in(directory);
+  const Result<std::vector<std::string>> names = original_names(directory);
   if (!names) return fail(names);
   if (names->empty()) return {};
   return fail(ErrorCode::precondition_failed,

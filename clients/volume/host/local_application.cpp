@@ -11,6 +11,7 @@
 #include "clients/volume/host/volume_opening.hpp"
 #include "clients/volume/kernel/outdated_files.hpp"
 #include "clients/volume/tree/change_outbox.hpp"
+#include "clients/volume/tree/running_user.hpp"
 
 namespace quorate::volume {
 namespace {
@@ -94,6 +95,10 @@ Result<void> LocalApplication::start(VolumeTree& tree, Shipper& shipper, Respons
                                      std::function<std::chrono::milliseconds()> time_left) {
   if (auto empty = check_hides_no_files(options_.directory); !empty) return empty;
   if (auto inherited = inherit_access(tree, options_.directory); !inherited) return inherited;
+  if (!note_running_user(tree))
+    spdlog::warn(
+        "The volume has no room to note this user, so an export by root may not keep its files' "
+        "owner.");
   const auto lease_left = [time_left] { return time_left() - child::kFreezeTime; };
   if (options_.floating_address) {
     if (auto added = address_.start(*options_.floating_address, lease_left); !added) return added;
