@@ -5,7 +5,7 @@
 #include "clients/volume/cli/running_owner.hpp"
 #include "clients/volume/cli/volume_call.hpp"
 #include "clients/volume/copy/patient_link.hpp"
-#include "clients/volume/tree/escaped_name.hpp"
+#include "common/volumes/escaped_name.hpp"
 #include "core/cluster/database_info.hpp"
 
 namespace quorate::volume {

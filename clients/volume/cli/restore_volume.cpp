@@ -1,5 +1,8 @@
 // `quorate volume restore`. It owns the volume from before the fork of the present until after the
 // restore, so that no host can acknowledge a write which neither of them has.
+//
+// Nodes of 9703e153 lack the route of server/volumes/volume_restore.hpp, so it takes the steps
+// itself.
 #include <cstdlib>
 #include <iostream>
 
@@ -11,6 +14,7 @@
 #include "clients/volume/cli/volume_call.hpp"
 #include "clients/volume/cli/volume_fork.hpp"
 #include "clients/volume/copy/volume_hold.hpp"
+#include "common/volumes/fork_name.hpp"
 #include "core/storage/file.hpp"
 
 namespace quorate::volume {
@@ -64,7 +68,7 @@ Result<void> replace_present(VolumeCall& call, const FoundVolume& volume, const 
   // An interruption must end neither the lease nor the upload.
   ApiClient steady;
   steady.continue_from(call.server);
-  VolumeFork present(steady, call.name, "before-restore");
+  VolumeFork present(steady, call.name, kBeforeRestore);
   VolumeHold hold(steady.cluster(), volume.address, mount::Millis(kLongestLeaseMs));
   if (auto started = hold.start("(restore)"); !started) return started;
   PatientLink link(call.server.cluster(), volume.address);

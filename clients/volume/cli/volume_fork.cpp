@@ -1,22 +1,15 @@
 #include "clients/volume/cli/volume_fork.hpp"
 
-#include <fmt/chrono.h>
-
-#include <ctime>
-
 #include "clients/cli/commands/database_requests.hpp"
 #include "clients/cpp/client_command.hpp"
 #include "clients/cpp/database_list.hpp"
 #include "clients/volume/copy/patient_link.hpp"
-#include "core/util/random_number.hpp"
+#include "common/volumes/fork_name.hpp"
 
 namespace quorate::volume {
 
 VolumeFork::VolumeFork(const ApiClient& server, const std::string& volume, std::string_view purpose)
-    : volume_(volume),
-      name_(fmt::format("{:.90}.{}-{:%Y%m%d}-{:08x}", volume, purpose,
-                        fmt::gmtime(std::time(nullptr)),
-                        static_cast<std::uint32_t>(random_number()))) {
+    : volume_(volume), name_(new_fork_name(volume, purpose)) {
   server_.continue_from(server);
 }
 

@@ -11,7 +11,7 @@ namespace quorate::volume {
 
 class VolumeFork {
  public:
-  // Its name has the volume's, the purpose, the date and a random part.
+  // See new_fork_name().
   VolumeFork(const ApiClient& server, const std::string& volume, std::string_view purpose);
   // Prints a warning if the fork stays.
   ~VolumeFork();

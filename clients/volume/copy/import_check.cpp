@@ -4,8 +4,8 @@
 #include <optional>
 
 #include "clients/volume/copy/copy_progress.hpp"
-#include "clients/volume/tree/escaped_name.hpp"
 #include "clients/volume/tree/wal_index_name.hpp"
+#include "common/volumes/escaped_name.hpp"
 #include "core/storage/file.hpp"
 
 namespace quorate::volume {

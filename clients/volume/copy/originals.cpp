@@ -6,7 +6,7 @@
 #include <cerrno>
 #include <cstdio>
 
-#include "clients/volume/tree/escaped_name.hpp"
+#include "common/volumes/escaped_name.hpp"
 #include "core/storage/file.hpp"
 
 namespace quorate::volume {

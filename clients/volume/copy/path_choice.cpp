@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <string_view>
 
-#include "clients/volume/tree/escaped_name.hpp"
+#include "common/volumes/escaped_name.hpp"
 
 namespace quorate::volume {
 

@@ -9,7 +9,7 @@
 #include <ranges>
 
 #include "clients/volume/copy/mode_without_acl.hpp"
-#include "clients/volume/tree/escaped_name.hpp"
+#include "common/volumes/escaped_name.hpp"
 #include "core/storage/file.hpp"
 
 namespace quorate::volume {

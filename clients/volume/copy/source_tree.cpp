@@ -10,8 +10,8 @@
 #include <map>
 
 #include "clients/volume/copy/originals.hpp"
-#include "clients/volume/tree/escaped_name.hpp"
 #include "clients/volume/tree/tree_calls.hpp"
+#include "common/volumes/escaped_name.hpp"
 #include "core/storage/file.hpp"
 #include "core/util/whole_number.hpp"
 

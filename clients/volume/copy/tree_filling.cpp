@@ -5,7 +5,7 @@
 
 #include "clients/volume/copy/copy_progress.hpp"
 #include "clients/volume/copy/tree_listing.hpp"
-#include "clients/volume/tree/escaped_name.hpp"
+#include "common/volumes/escaped_name.hpp"
 #include "core/storage/file.hpp"
 
 namespace quorate::volume {

@@ -1,6 +1,6 @@
 #include "clients/volume/kernel/mapping_writer.hpp"
 
-#include "clients/volume/tree/escaped_name.hpp"
+#include "common/volumes/escaped_name.hpp"
 #include "core/storage/file.hpp"
 
 namespace quorate::volume {

@@ -1,0 +1,23 @@
+// Names the forks that Quorate itself makes of a volume.
+#pragma once
+
+#include <fmt/chrono.h>
+
+#include <cstdint>
+#include <ctime>
+#include <string>
+#include <string_view>
+
+#include "core/util/random_number.hpp"
+
+namespace quorate::volume {
+
+inline constexpr std::string_view kBeforeRestore = "before-restore";
+
+// Has the volume's name, the purpose, the date and a random part.
+inline std::string new_fork_name(std::string_view volume, std::string_view purpose) {
+  return fmt::format("{:.90}.{}-{:%Y%m%d}-{:08x}", volume, purpose, fmt::gmtime(std::time(nullptr)),
+                     static_cast<std::uint32_t>(random_number()));
+}
+
+}  // namespace quorate::volume
