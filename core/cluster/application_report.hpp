@@ -4,6 +4,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <string>
 #include <string_view>
 
 namespace quorate {
@@ -24,6 +25,18 @@ struct ApplicationReport {
   std::uint8_t exit_code = 0;
   // In a row. A minute of work ends the series.
   std::uint32_t failures = 0;
+};
+
+// An end of the application that nobody has asked for, or a start that has failed.
+struct ApplicationExit {
+  static constexpr std::size_t kMaxCauseBytes = 200;
+  // Of each host.
+  static constexpr std::size_t kMostKept = 3;
+
+  // Since 1970, by the host's clock.
+  std::int64_t at_ms = 0;
+  std::uint8_t exit_code = 0;
+  std::string cause = {};
 };
 
 // In the order of the states. They are part of the API.

@@ -51,6 +51,8 @@ struct MountReport {
   std::string address = {};
   // What is wrong with an owner's application, or why a standby could not run it. Usually empty.
   std::string problem = {};
+  // The latest on this host, also from its earlier ownerships, oldest first.
+  std::vector<ApplicationExit> exits = {};
 
   // Such a report stays listed for a minute, since its host is often just started again.
   bool is_of_failed_host() const { return is_leaving && application.failures != 0; }

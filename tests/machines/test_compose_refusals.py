@@ -2,6 +2,7 @@
 
 import pytest
 
+from tests.harness.waiting import PATIENCE_S
 from tests.machines.compose_project import (
     DIRECTORY,
     IMAGE,
@@ -87,13 +88,83 @@ def test_it_refuses_a_volume_that_another_container_has(machine):
     machine.run("docker rm other")
 
 
+@pytest.mark.parametrize(("service", "edited", "words"), [
+    ("{volumes: [/cache]}", "{volumes: [kept:/cache]}", "Copy its files to the named volume"),
+    ("{volumes: [kept:/cache]}", "{volumes: [kept:/cache], profiles: [rare]}", "COMPOSE_PROFILES"),
+])
+def test_it_refuses_to_leave_a_containers_files_behind(machine, service, edited, words):
+    def define(text):
+        machine.put(f"{DIRECTORY}/compose.override.yaml",
+                    f"services: {{more: {{image: {IMAGE}, command: sh, {text[1:]}}}\nvolumes: {{kept: }}\n")
+
+    define(service)
+    compose(machine, "create more")
+    define(edited)
+    check_refused(machine, RUN, words)
+    machine.run(f"docker rm -v wiki-more-1; docker volume rm -f wiki_kept; rm {DIRECTORY}/compose.override.yaml")
+
+
+def test_a_database_of_that_name_is_refused_before_anything_is_moved(machine):
+    machine.run("quorate db create wiki; quorate sql --database wiki 'CREATE TABLE page (title)'")
+    check_refused(machine, RUN, "has tables")
+    machine.run("quorate db delete wiki --yes")
+
+
+def run_with_copy_followed_by(machine, script, status):
+    machine.put("/root/slow/cp", f'#!/bin/sh\n/bin/cp "$@"\n{script}\n')
+    return machine.run(f"chmod +x slow/cp; PATH=/root/slow:$PATH {RUN}", status=status)
+
+
+def test_an_import_deletes_nothing_if_a_container_has_run_meanwhile(machine):
+    words = run_with_copy_followed_by(machine, "docker start wiki-tunnel-1; docker stop wiki-tunnel-1", 1)
+    assert "have changed while its volumes were copied" in words
+    machine.run(f"docker inspect wiki-web-1; [ -f {VOLUME}/seed ]; rm -r {DIRECTORY}/.volumes")
+
+
 def test_an_import_that_was_interrupted_continues(lab, machine):
+    run_with_copy_followed_by(machine, "kill -KILL $PPID", 137)
     machine.run(f"mkdir -p '{DIRECTORY}/.volumes/data (incomplete)'; cp -a {VOLUME} {DIRECTORY}/.volumes/data")
     machine.run(f"echo newer >{VOLUME}/newer")
     check_refused(machine, RUN, "differs from the Docker volume")
     machine.run(f"rm -r {DIRECTORY}/.volumes/data; {RUN}")
     assert "newer" in show(lab)
     assert "runs with these options already" in machine.run(RUN)
+    assert "denied" in machine.run(f"runuser -u nobody -- cat {DIRECTORY}/.volumes/data/newer", status=1)
+
+
+def test_a_paused_service_fails_the_status(machine):
+    compose(machine, "pause tunnel")
+    machine.wait_for("! quorate status >status && grep 'tunnel has been paused' status")
+    compose(machine, "unpause tunnel")
+    machine.wait_for("quorate status")
+
+
+def test_a_docker_that_hangs_hides_no_stopped_service(machine):
+    compose(machine, "stop web")
+    machine.wait_for("! quorate status >status && grep 'web has been stopped' status")
+    machine.run("pkill -STOP -x dockerd")
+    machine.wait_for("! quorate status >status && grep Docker status")
+    machine.run("pkill -CONT -x dockerd")
+    compose(machine, "start web")
+    machine.wait_for("quorate status")
+
+
+def test_a_project_of_another_name_gets_no_ordinary_volume(machine):
+    compose(machine, "-p other run --detach --name stray --no-deps web", status=None)
+    machine.wait_for("journalctl -u quorate-run@wiki | grep 'other_data of the service web is not replicated'")
+    machine.run('[ -z "$(docker ps -q -f name=stray)" ]; docker rm stray')
+    machine.wait_for("quorate status")
+
+
+def test_a_failed_health_check_restarts_the_project_and_anonymous_volumes_may_be_accepted(machine):
+    machine.put(f"{DIRECTORY}/compose.override.yaml", "services: {tunnel: {volumes: [/cache]}}")
+    machine.run(f"{RUN} --discard-anonymous-volumes --health http://127.0.0.1/cgi-bin/show")
+    machine.wait_for("quorate status && docker inspect -f '{{.Mounts}}' wiki-tunnel-1 | grep /cache")
+    process = machine.run("pgrep -o -f ^/bin/httpd").strip()
+    machine.run(f"kill -STOP {process}")
+    machine.wait_for("! quorate status >status && grep 'health checks' status")
+    machine.wait_for(f"pgrep -o -f ^/bin/httpd | grep -vx {process}", 3 * PATIENCE_S)
+    machine.run(f"rm {DIRECTORY}/compose.override.yaml")
 
 
 def test_with_sync_response_a_published_port_is_refused(lab, machine):

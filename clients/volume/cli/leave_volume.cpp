@@ -64,21 +64,21 @@ Result<void> leave_volume(VolumeCall& call) {
   const Result<std::filesystem::path> directory =
       mount::make_mount_point(installed.value_or(call.path));
   if (!directory) return refuse("A host still runs on " + call.path + ". Stop it first.");
-  if (installed) {
-    if (auto removed = unit.remove(); !removed) return removed;
-  }
   if (auto lifted = unguard_directory(*directory); !lifted) return lifted;
   if (call.keeps_files) {
     if (auto given = give_back_files(call, *directory); !given) return given;
+  }
+  if (installed) {
+    if (auto removed = unit.remove(); !removed) return removed;
+  }
+  if (installed && !call.server.options.authorization.empty()) {
+    if (auto revoked = revoke_host_logins(call.server, call.name); !revoked)
+      std::cerr << "quorate: The host's token is still valid. " << revoked.error().message << "\n";
   }
   if (auto released = release_project(*directory); !released) {
     return refuse(
         released.error().message +
         " Do not start the project yet. Mend that, and repeat this command without --keep-files.");
-  }
-  if (installed && !call.server.options.authorization.empty()) {
-    if (auto revoked = revoke_host_logins(call.server, call.name); !revoked)
-      std::cerr << "quorate: The host's token is still valid. " << revoked.error().message << "\n";
   }
   std::cout << directory->string() << " is an ordinary directory again"
             << (call.keeps_files ? ", with the files of the volume" : "") << ". The cluster keeps "

@@ -98,8 +98,8 @@ Result<void> prepare_workload(RunFlags& flags) {
     if (!volume::is_restarted_host()) warn_of_containers(host.command);
     return {};
   }
-  host.gather = [&flags](const std::filesystem::path& directory) {
-    return volume::gather_project(directory, flags.compose);
+  host.gather = [&flags](const std::filesystem::path& directory, const volume::ClaimImport& claim) {
+    return volume::gather_project(directory, flags.compose, claim);
   };
   const bool is_under_systemd = std::getenv("NOTIFY_SOCKET") != nullptr;
   return volume::check_compose_host(!is_under_systemd && !volume::is_restarted_host());
@@ -170,7 +170,8 @@ void add_compose_options(CLI::App& command, CLI::Option& program, RunFlags& flag
           .add_flag("--compose", flags.is_compose,
                     "Run the Docker Compose project in DIR, in place of a command. Its named "
                     "volumes are replicated too. Requires root.")
-          ->excludes(&program);
+          ->excludes(&program)
+          ->each([&flags](const std::string&) { flags.prefers_login_of_root = true; });
   command
       .add_flag("--discard-anonymous-volumes", flags.compose.discards_anonymous_volumes,
                 "With --compose: accept anonymous volumes, whose files are lost at each takeover.")
@@ -225,9 +226,11 @@ void add_run_command(CLI::App& app, std::function<int()>& chosen) {
                    "Copy the files of DIR into a new volume, verify them, and set the originals "
                    "aside. If DIR is empty, wait until the volume exists.");
   add_compose_options(command, *program, *flags);
-  command.add_flag("--service", flags->is_service,
-                   "Run this host as a systemd service, now and at every boot, with --restart and "
-                   "a token for this volume alone. Requires root and the Debian package.");
+  command
+      .add_flag("--service", flags->is_service,
+                "Run this host as a systemd service, now and at every boot, with --restart and "
+                "a token for this volume alone. Requires root and the Debian package.")
+      ->each([flags](const std::string&) { flags->prefers_login_of_root = true; });
   volume::add_supervision_options(command, *program, flags->host.supervision);
   add_sync_options(command, *flags);
   add_address_options(command, flags->host);

@@ -12,10 +12,11 @@ struct ComposeOptions {
 
 inline std::unexpected<Error> refuse_anonymous_volume(const std::string& service,
                                                       const std::string& path) {
-  return fail(ErrorCode::precondition_failed,
-              "The service " + service + " has an anonymous volume at " + path +
-                  ", which a takeover would lose. Mount a named volume there, or add "
-                  "--discard-anonymous-volumes.");
+  return fail(ErrorCode::precondition_failed, "The service " + service +
+                                                  " has an anonymous volume at " + path +
+                                                  ", which a takeover would lose. Mount a named "
+                                                  "volume there and copy the files to it, or add "
+                                                  "--discard-anonymous-volumes.");
 }
 
 }  // namespace quorate::volume

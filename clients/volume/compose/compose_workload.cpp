@@ -37,9 +37,11 @@ class ComposeWorkload final : public Workload {
 
   void follow(Follower& follower) override EXCLUDES(mutex_) {
     if (!std::exchange(is_guarded_, true)) guard_directory(host_.directory);
+    const Result<void> watched = watch_->check_progress();
     const std::optional<std::string> text =
         follower.read_file(kProjectRecordName, kMaxProjectRecordBytes);
     MutexLock lock(mutex_);
+    if (!watched) unreadiness_ = watched.error().message;
     if (!text || std::exchange(record_text_, *text) == *text) return;
     lock.unlock();
     watch_->wake();
@@ -67,6 +69,7 @@ class ComposeWorkload final : public Workload {
     renew();
     if (fence_.has_ended())
       return fail(ErrorCode::io_error, "The containers' fence has ended, so they are killed.");
+    if (auto watched = watch_->check_progress(); !watched) return fail(watched);
     host_.failures = status().failures;
     const SteadyTime now = SteadyTime::clock::now();
     if (!must_stop_ && child::SignalRelay::of_process().is_stop_requested()) {

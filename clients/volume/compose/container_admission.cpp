@@ -10,6 +10,16 @@
 #include "clients/volume/host/path_checks.hpp"
 
 namespace quorate::volume {
+namespace {
+
+std::unexpected<Error> refuse_ordinary_volume(const Container& container,
+                                              const ContainerMount& mount) {
+  return fail(ErrorCode::precondition_failed, "The Docker volume " + mount.volume +
+                                                  " of the service " + container.service +
+                                                  " is not replicated yet.");
+}
+
+}  // namespace
 
 void ContainerAdmission::adopt(const CreatedProject& project) {
   project_ = project.definition.name;
@@ -36,10 +46,11 @@ Result<std::vector<Container>> ContainerAdmission::survey() {
   ProjectRecord record = record_;
   ContainerIds admitted;
   for (const Container& each : *containers) {
-    if (project_.empty() || each.project != project_) continue;
-    const Result<void> checked = admitted_.contains(each.id) ? Result<void>() : admit(each, record);
+    const bool is_adopted = !project_.empty() && each.project == project_;
+    Result<void> checked;
+    if (!admitted_.contains(each.id)) checked = is_adopted ? admit(each, record) : tolerate(each);
     if (checked) {
-      admitted.insert(each.id);
+      if (is_adopted) admitted.insert(each.id);
     } else if (checked.error().code == ErrorCode::node_unavailable) {
       return fail(checked);
     } else {
@@ -105,6 +116,23 @@ Result<void> ContainerAdmission::admit(const Container& container, ProjectRecord
   return {};
 }
 
+// The user has started it before the host could, or under another project's name.
+Result<void> ContainerAdmission::tolerate(const Container& container) const {
+  if (!container.is_running || !is_defined_in(container, host_.directory)) return {};
+  for (const ContainerMount& mount : container.mounts) {
+    if (mount.volume.empty()) continue;
+    if (mount.is_anonymous()) {
+      if (options_.discards_anonymous_volumes || container.is_one_off) continue;
+      return refuse_anonymous_volume(container.service, mount.destination);
+    }
+    const Result<DockerVolume> volume = DockerVolume::find(mount.volume, host_.directory);
+    if (!volume) return fail(volume);
+    if (volume->kind == DockerVolume::Kind::ordinary && volume->project == container.project)
+      return refuse_ordinary_volume(container, mount);
+  }
+  return {};
+}
+
 Result<void> ContainerAdmission::admit_mounts(const Container& container,
                                               ServiceRecord& service) const {
   for (const ContainerMount& mount : container.mounts) {
@@ -119,11 +147,8 @@ Result<void> ContainerAdmission::admit_mounts(const Container& container,
     const Result<DockerVolume> volume = DockerVolume::find(mount.volume, host_.directory);
     if (!volume) return fail(volume);
     const bool is_own = volume->project == project_ || volumes_.contains(mount.volume);
-    if (volume->kind == DockerVolume::Kind::ordinary && is_own) {
-      return fail(ErrorCode::precondition_failed, "The Docker volume " + mount.volume +
-                                                      " of the service " + container.service +
-                                                      " is not replicated yet.");
-    }
+    if (volume->kind == DockerVolume::Kind::ordinary && is_own)
+      return refuse_ordinary_volume(container, mount);
     if (volume->kind == DockerVolume::Kind::replicated) {
       service.volumes.insert(mount.volume);
     } else {

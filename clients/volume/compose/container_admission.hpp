@@ -14,7 +14,7 @@ class ContainerAdmission {
   ContainerAdmission(const HostOptions& host, const ComposeOptions& options, ContainerWatch& watch)
       : host_(host), options_(options), watch_(watch), directory_(host.directory) {}
 
-  // The rest applies only to fencing and restarts until this is called.
+  // Until this is called, nothing is recorded.
   void adopt(const CreatedProject& project);
   const ProjectRecord& record() const { return record_; }
 
@@ -27,6 +27,7 @@ class ContainerAdmission {
 
  private:
   Result<void> admit(const Container& container, ProjectRecord& record) const;
+  Result<void> tolerate(const Container& container) const;
   Result<void> admit_mounts(const Container& container, ServiceRecord& service) const;
   void refuse_unfenced(const std::vector<Container>& containers);
   Result<void> create_missing_volumes() const;

@@ -13,11 +13,15 @@
 #include "clients/fuse/lease_clock.hpp"
 #include "clients/volume/compose/container_cgroups.hpp"
 #include "core/storage/file.hpp"
+#include "core/util/waiting.hpp"
 
 namespace quorate::volume {
 namespace {
 
 constexpr int kFenceSocket = 3;
+constexpr int kFenceFuseDevice = 4;
+constexpr std::chrono::seconds kFenceAftermath{5};
+constexpr std::chrono::milliseconds kFenceAftermathPause{100};
 // A container may start while the others are frozen.
 constexpr std::chrono::milliseconds kFenceRefreezePause{50};
 constexpr int kFenceStartTimeMs = 5'000;
@@ -44,6 +48,12 @@ class FenceProcess {
       }
     }
     kill_containers(containers_);
+    ::close(kFenceFuseDevice);
+    // Docker may have been starting one. The next ownership has other containers.
+    poll_until(SteadyTime::clock::now() + kFenceAftermath, kFenceAftermathPause, [this] {
+      kill_containers(containers_);
+      return containers_.empty();
+    });
   }
 
  private:

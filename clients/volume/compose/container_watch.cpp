@@ -16,10 +16,11 @@ namespace {
 // Each request for events ends after this time, which shows that the daemon works.
 constexpr std::chrono::seconds kEventWindow{2};
 constexpr std::chrono::milliseconds kDockerRetryPause{200};
+constexpr std::chrono::seconds kMaxPathSearchTime{10};
 constexpr std::size_t kMaxEventBytes = 4UL * 1024 * 1024;
 constexpr const char* kEventFilter =
     R"({"type":["container","volume"],"event":["create","start","die","stop","kill","destroy",)"
-    R"("update","health_status"]})";
+    R"("update","health_status","pause","unpause"]})";
 
 std::int64_t unix_ns() {
   return std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count();
@@ -27,6 +28,13 @@ std::int64_t unix_ns() {
 
 std::string docker_time(std::int64_t time_ns) {
   return fmt::format("{}.{:09}", time_ns / std::nano::den, time_ns % std::nano::den);
+}
+
+bool has_path_in(const ListedContainer& container, const std::filesystem::path& directory) {
+  return is_defined_in(container, directory) ||
+         std::ranges::any_of(container.mounts, [&](const ContainerMount& mount) {
+           return mount.volume.empty() && leads_into(mount.source, directory);
+         });
 }
 
 }  // namespace
@@ -62,17 +70,23 @@ Result<std::vector<ListedContainer>> ContainerWatch::list() {
   MutexLock first_lock(mutex_);
   const std::string project = project_;
   const std::set<std::string> volumes = volumes_;
+  const std::map<std::string, bool> judged = uses_directory_;
+  const auto search = searches_.insert(SteadyTime::clock::now());
   first_lock.unlock();
-  // Following links may block, so the mutex is free.
-  const auto is_in_volume = [&](const ContainerMount& mount) {
-    return mount.volume.empty() ? leads_into(mount.source, directory_)
-                                : volumes.contains(mount.volume);
-  };
+  // Following links may block, so the mutex is free, and each container's are followed only once.
+  std::map<std::string, bool> uses_directory;
   std::erase_if(*containers, [&](const ListedContainer& each) {
-    return (project.empty() || each.project != project) && !is_defined_in(each, directory_) &&
-           std::ranges::none_of(each.mounts, is_in_volume);
+    const auto known = judged.find(each.id);
+    const bool uses = known != judged.end() ? known->second : has_path_in(each, directory_);
+    uses_directory[each.id] = uses;
+    return !uses && (project.empty() || each.project != project) &&
+           std::ranges::none_of(each.mounts, [&](const ContainerMount& mount) {
+             return volumes.contains(mount.volume);
+           });
   });
   const MutexLock lock(mutex_);
+  searches_.erase(search);
+  uses_directory_ = std::move(uses_directory);
   for (const ListedContainer& each : *containers) {
     const bool is_new = known_.insert(each.id).second;
     if (is_new) ++news_.changes;
@@ -84,6 +98,15 @@ Result<std::vector<ListedContainer>> ContainerWatch::list() {
   }
   changed_.notify_all();
   return containers;
+}
+
+Result<void> ContainerWatch::check_progress() const {
+  const MutexLock lock(mutex_);
+  if (searches_.empty() || SteadyTime::clock::now() < *searches_.begin() + kMaxPathSearchTime)
+    return {};
+  return fail(
+      ErrorCode::io_error,
+      "A path that a container mounts does not respond, so new containers cannot be fenced.");
 }
 
 ContainerIds ContainerWatch::known() const {

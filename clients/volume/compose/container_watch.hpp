@@ -42,6 +42,8 @@ class ContainerWatch {
 
   // Asks Docker, and returns those that belong to the volume. They are fenced or killed by then.
   Result<std::vector<ListedContainer>> list() EXCLUDES(mutex_);
+  // Fails while list() hangs in a file system. Does not block.
+  Result<void> check_progress() const EXCLUDES(mutex_);
   // All that it knows of. Does not block.
   ContainerIds known() const EXCLUDES(mutex_);
   DockerNews news() const EXCLUDES(mutex_);
@@ -66,6 +68,10 @@ class ContainerWatch {
   std::string project_ GUARDED_BY(mutex_);
   std::set<std::string> volumes_ GUARDED_BY(mutex_);
   ContainerIds known_ GUARDED_BY(mutex_);
+  // By id, for all containers of the machine.
+  std::map<std::string, bool> uses_directory_ GUARDED_BY(mutex_);
+  // When each call of list() that follows links has begun to.
+  std::multiset<SteadyTime> searches_ GUARDED_BY(mutex_);
   DockerNews news_ GUARDED_BY(mutex_);
   std::jthread event_thread_;
   std::jthread daemon_thread_;

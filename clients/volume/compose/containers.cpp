@@ -54,6 +54,7 @@ Container container_in(const ListedContainer& listed, const JsonTree& json) {
   Container container;
   static_cast<ListedContainer&>(container) = listed;
   container.is_running = json_field(state, "Running") == true;
+  container.is_paused = json_field(state, "Paused") == true;
   container.image = json_text(config, "Image");
   container.process = static_cast<pid_t>(json_number(state, "Pid"));
   container.has_started = json_text(state, "Status") != "created";
@@ -121,6 +122,11 @@ Result<void> remove_container(const ListedContainer& container, bool with_anonym
       {.method = "DELETE",
        .path = "/containers/" + container.id + "?force=1&v=" + (with_anonymous_volumes ? "1" : "0"),
        .time = kContainerChangeTime});
+}
+
+Result<void> remove_stopped_container(const ListedContainer& container) {
+  return tell_docker(
+      {.method = "DELETE", .path = "/containers/" + container.id, .time = kContainerChangeTime});
 }
 
 }  // namespace quorate::volume

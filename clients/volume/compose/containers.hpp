@@ -46,6 +46,8 @@ struct Container : ListedContainer {
   std::string image;
   pid_t process = 0;
   bool has_started = false;
+  // By a user. It counts as running.
+  bool is_paused = false;
   std::string started_at;
   int exit_code = 0;
   // "starting", "healthy", "unhealthy", or else it has no check.
@@ -67,5 +69,7 @@ Result<void> switch_off_restarts(const Container& container);
 Result<void> signal_container(const Container& container, const std::string& action);
 // Kills it first. Its named volumes stay.
 Result<void> remove_container(const ListedContainer& container, bool with_anonymous_volumes);
+// Fails if it runs. All its volumes stay.
+Result<void> remove_stopped_container(const ListedContainer& container);
 
 }  // namespace quorate::volume

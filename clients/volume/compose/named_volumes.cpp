@@ -60,6 +60,13 @@ Result<void> make_true_copy(const std::filesystem::path& original,
   return {};
 }
 
+// Docker keeps other users out of its own volumes too.
+Result<void> create_directory_of_volume(const ProjectDirectory& directory,
+                                        const std::filesystem::path& below) {
+  if (auto made = directory.create_private_directory(kVolumesDirectory); !made) return made;
+  return directory.create_directory(below);
+}
+
 }  // namespace
 
 Result<DockerVolume> DockerVolume::find(const std::string& name,
@@ -94,7 +101,7 @@ Result<void> create_bound_volume(const ProjectDirectory& directory, const std::s
       {"DriverOpts",
        {{"type", "none"}, {"o", "bind"}, {"device", (directory.path() / below).string()}}},
       {"Labels", {{kProjectLabel, project}, {"com.docker.compose.volume", key}}}};
-  if (auto made = directory.create_directory(below); !made) return made;
+  if (auto made = create_directory_of_volume(directory, below); !made) return made;
   if (auto created = ask_docker({.method = "POST", .path = "/volumes/create", .body = body});
       !created)
     return fail(created);
@@ -116,7 +123,7 @@ Result<void> clear_bound_volume(const ProjectDirectory& directory, const DockerV
   if (removed || !mount::has_dead_mount(volume.files)) return {};
   spdlog::info("Mounting the Docker volume {} again. {}", volume.name, removed.error().message);
   const std::filesystem::path below = std::filesystem::path(kVolumesDirectory) / key;
-  if (auto made = directory.create_directory(below); !made) return made;
+  if (auto made = create_directory_of_volume(directory, below); !made) return made;
   const Result<std::string> bound = child::run_program(
       {.words = {"mount", "--no-canonicalize", "--bind", directory.path() / below, volume.files}});
   return bound ? Result<void>() : fail(bound);
@@ -136,7 +143,9 @@ Result<void> copy_docker_volume(const DockerVolume& volume, const std::filesyste
   } else if (!is_true_copy(volume.files, copy)) {
     return fail(ErrorCode::precondition_failed,
                 copy.string() + " differs from the Docker volume " + volume.name +
-                    ". To use the files of that volume, move the directory away.");
+                    ". Either may have the only copy of some data. Compare them with " +
+                    volume.files.string() +
+                    ", and then remove the Docker volume, or move the directory away.");
   }
   const File top(copy, O_RDONLY | O_DIRECTORY);
   if (!top.is_open() || ::syncfs(top.descriptor()) != 0) return file_error("flush", copy);

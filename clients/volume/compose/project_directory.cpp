@@ -149,4 +149,9 @@ Result<void> ProjectDirectory::create_directory(const std::string& name) const {
   return created ? Result<void>() : fail(created);
 }
 
+Result<void> ProjectDirectory::create_private_directory(const std::string& name) const {
+  const Result<std::string> created = run({"sh", "-c", R"(mkdir -p -m 700 "$0")", name});
+  return created ? Result<void>() : fail(created);
+}
+
 }  // namespace quorate::volume

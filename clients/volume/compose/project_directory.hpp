@@ -58,6 +58,8 @@ class ProjectDirectory {
   Result<std::string> read_file(const std::string& name) const;
   Result<void> replace_file(const std::string& name, const std::string& text) const;
   Result<void> create_directory(const std::string& name) const;
+  // Only root can enter it, unless it exists.
+  Result<void> create_private_directory(const std::string& name) const;
 
  private:
   Result<std::string> run(std::vector<std::string> words, const std::string& input = {}) const;

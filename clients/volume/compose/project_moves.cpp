@@ -67,6 +67,50 @@ Result<void> check_no_anonymous_volumes(const ProjectDefinition& project) {
   return {};
 }
 
+// The definition may have changed since a container was created, or leave its service out.
+Result<void> check_no_data_is_left(const ProjectDefinition& project,
+                                   const std::vector<Container>& containers,
+                                   const std::filesystem::path& directory,
+                                   const ComposeOptions& options) {
+  for (const Container& each : containers) {
+    for (const ContainerMount& mount : each.mounts) {
+      const auto refuse = [&](const std::string& advice) {
+        return fail(ErrorCode::precondition_failed, "The container " + each.name + " has its " +
+                                                        mount.destination +
+                                                        " in the Docker volume " + mount.volume +
+                                                        ", which would not be imported. " + advice);
+      };
+      if (mount.volume.empty() || project.volumes.contains(mount.volume)) continue;
+      if (mount.is_anonymous()) {
+        if (options.discards_anonymous_volumes || each.is_one_off) continue;
+        return refuse("Copy its files to the named volume, and then remove the container.");
+      }
+      const Result<DockerVolume> volume = DockerVolume::find(mount.volume, directory);
+      if (!volume) return fail(volume);
+      const bool is_external = std::ranges::any_of(
+          json_field(project.whole, "volumes"),
+          [&](const JsonTree& defined) { return json_text(defined, "name") == mount.volume; });
+      if (volume->kind == DockerVolume::Kind::ordinary && volume->project == project.name &&
+          !is_external)
+        return refuse("Put its profile into COMPOSE_PROFILES in .env, or remove the container.");
+    }
+  }
+  return {};
+}
+
+// A copy can take hours. A container that has run meanwhile may have written what it lacks.
+Result<void> check_has_rested(const ProjectDefinition& project,
+                              const std::filesystem::path& directory,
+                              const std::vector<Container>& before) {
+  const Result<std::vector<Container>> now = check_project_rests(project, directory);
+  if (!now) return fail(now);
+  const auto run_of = [](const Container& each) { return each.id + each.started_at; };
+  if (std::ranges::equal(before, *now, {}, run_of, run_of)) return {};
+  return fail(ErrorCode::precondition_failed,
+              "The project's containers have changed while its volumes were copied. Its Docker "
+              "volumes stay as they are.");
+}
+
 // Another host may become the first owner, and must run the images that have written the data.
 Result<ProjectRecord> record_at_rest(const ProjectDirectory& directory,
                                      const ProjectDefinition& project,
@@ -132,7 +176,7 @@ Result<void> remove_leftovers_of_host(const std::filesystem::path& directory) {
   if (!containers) return fail(containers);
   for (const ListedContainer& each : *containers) {
     if (!is_defined_in(each, directory) || each.is_running) continue;
-    if (auto removed = remove_container(each, false); !removed) return removed;
+    if (auto removed = remove_stopped_container(each); !removed) return removed;
   }
   const Result<JsonTree> volumes = ask_docker({.path = "/volumes"});
   if (!volumes) return fail(volumes);
@@ -148,7 +192,8 @@ Result<void> remove_leftovers_of_host(const std::filesystem::path& directory) {
 
 }  // namespace
 
-Result<void> gather_project(const std::filesystem::path& path, const ComposeOptions& options) {
+Result<void> gather_project(const std::filesystem::path& path, const ComposeOptions& options,
+                            const std::function<Result<void>()>& claim) {
   const ProjectDirectory directory(path);
   const Result<ProjectDefinition> project = directory.load_definition();
   if (!project) return fail(project);
@@ -157,24 +202,33 @@ Result<void> gather_project(const std::filesystem::path& path, const ComposeOpti
   if (!options.discards_anonymous_volumes) {
     if (auto named = check_no_anonymous_volumes(*project); !named) return named;
   }
+  if (auto all = check_no_data_is_left(*project, *containers, path, options); !all) return all;
   const Result<std::vector<DockerVolume>> ordinary = check_volumes_can_move(*project, path);
   if (!ordinary) return fail(ordinary);
   if (auto scanned = SourceTree::scan(path); !scanned) return fail(scanned);
   const Result<ProjectRecord> record = record_at_rest(directory, *project, *containers);
   if (!record) return fail(record);
+  if (auto claimed = claim(); !claimed) return claimed;
 
   for (const DockerVolume& volume : *ordinary) {
     spdlog::info("Copying the Docker volume {} into the directory.", volume.name);
     const std::filesystem::path copy = path / kVolumesDirectory / project->volumes.at(volume.name);
+    if (auto made = directory.create_private_directory(kVolumesDirectory); !made) return made;
     if (auto copied = copy_docker_volume(volume, copy); !copied) return copied;
   }
+  if (auto rested = check_has_rested(*project, path, *containers); !rested) return rested;
   if (auto written = directory.replace_file(kProjectRecordName, record->text()); !written)
     return written;
   for (const Container& container : *containers) {
-    if (auto removed = remove_container(container, false); !removed) return removed;
+    if (auto removed = remove_stopped_container(container); !removed) return removed;
   }
   for (const DockerVolume& volume : *ordinary) {
     if (auto removed = remove_docker_volume(volume.name); !removed) return removed;
+    // Until then, an `up` would start on an empty one.
+    if (auto created = create_bound_volume(directory, project->name, volume.name,
+                                           project->volumes.at(volume.name));
+        !created)
+      return created;
   }
   return create_bound_volumes(directory, *project);
 }

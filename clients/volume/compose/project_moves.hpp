@@ -4,13 +4,18 @@
 // Threads: any. Calls block. The directory is canonical, and no volume is mounted on it.
 #pragma once
 
+#include <filesystem>
+#include <functional>
+
 #include "clients/volume/compose/compose_options.hpp"
 
 namespace quorate::volume {
 
 // Before the directory is imported: moves the files of the named volumes into it, removes the
-// stopped containers, and records the images. It changes nothing until all checks have passed.
-Result<void> gather_project(const std::filesystem::path& directory, const ComposeOptions& options);
+// stopped containers, and records the images. It changes nothing until all checks have passed,
+// and `claim` has succeeded.
+Result<void> gather_project(const std::filesystem::path& directory, const ComposeOptions& options,
+                            const std::function<Result<void>()>& claim);
 
 // Removes the containers and the Docker volumes that a host has left. If the directory has the
 // project's files, it makes the volumes and the images ready for `docker compose up` instead. Does

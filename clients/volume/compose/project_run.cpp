@@ -72,6 +72,7 @@ SteadyTime ProjectRun::round(bool must_stop) {
 
 void ProjectRun::begin(Phase phase, std::function<Result<void>(const ProjectDirectory&)> work) {
   phase_ = phase;
+  judged_state_ = RunState::starting;
   health_.reset();
   job_.start([this, work = std::move(work)](const BackgroundJob::IsUnwanted& is_unwanted) {
     return work(ProjectDirectory(host_.directory, is_unwanted));
@@ -140,6 +141,7 @@ void ProjectRun::supervise(const DockerNews& news) {
     admission_.expect(*edited);
     watch_.wake();
   }
+  judged_state_ = project.state;
   if (project.failed.empty()) {
     const std::string& remark = definition_.problem().empty() ? note_ : definition_.problem();
     phase_ = Phase::running;
@@ -161,10 +163,21 @@ void ProjectRun::supervise(const DockerNews& news) {
   }
 }
 
+// It is never better than when Docker last told.
+RunState ProjectRun::state_without_docker() const {
+  const auto has_ended = [](const Container& each) {
+    return each.is_service() && each.is_running && !has_processes({each.id});
+  };
+  if (std::ranges::any_of(containers_, has_ended)) return RunState::exited;
+  if (judged_state_ == RunState::running && health_ && health_->record().is_in_doubt())
+    return RunState::unhealthy;
+  return judged_state_;
+}
+
 // The containers that it knows stay fenced. So without a successor, they continue.
 void ProjectRun::bear_silence(const DockerNews& news) {
   const bool is_running = has_processes(watch_.known());
-  report(is_running ? RunState::running : RunState::exited, news.problem);
+  report(is_running ? state_without_docker() : RunState::exited, news.problem);
   const bool is_long = SteadyTime::clock::now() - news.heard_at >= kMaxDockerSilence;
   if (status_.gives_up || (is_running && !is_long) || !surroundings_.has_successor()) return;
   spdlog::warn("{} Leaving the volume to a standby.", news.problem);
@@ -175,7 +188,9 @@ void ProjectRun::note_failure(Phase next, std::string problem, std::uint8_t exit
   const SteadyTime now = SteadyTime::clock::now();
   FailureStreak& failures = status_.failures;
   failures.add(child::since_boot(), {}, exit_code);
+  host_.exits->add(exit_code, problem);
   phase_ = next;
+  judged_state_ = RunState::exited;
   sound_since_ = now;
   retry_at_ =
       now + (has_bad_files_ ? std::min<FailureStreak::Millis>(failures.pause(), kBadFilesPause)

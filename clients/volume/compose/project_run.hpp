@@ -57,6 +57,7 @@ class ProjectRun {
   void end_job(const Result<void>& result);
   void advance(const DockerNews& news);
   void supervise(const DockerNews& news);
+  ApplicationReport::State state_without_docker() const;
   void bear_silence(const DockerNews& news);
   // The next attempt is in this phase.
   void note_failure(Phase next, std::string problem, std::uint8_t exit_code);
@@ -75,6 +76,7 @@ class ProjectRun {
   std::unique_ptr<HealthCheck> health_;
   ProjectStatus status_;
   Phase phase_ = Phase::down;
+  ApplicationReport::State judged_state_ = ApplicationReport::State::starting;
   std::vector<Container> containers_;
   // Of the news at the last survey, and at the last start.
   std::optional<std::uint64_t> changes_;

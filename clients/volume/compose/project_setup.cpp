@@ -11,6 +11,7 @@
 namespace quorate::volume {
 
 Result<void> ProjectSetup::create(const ProjectDirectory& directory) {
+  if (auto noted = note_older_volumes(); !noted) return noted;
   if (auto read = read_files(directory); !read) {
     // Then Compose or Docker has failed, whatever the files are.
     if (auto usable = check_docker_and_compose(); !usable) return usable;
@@ -36,6 +37,17 @@ Result<void> ProjectSetup::create(const ProjectDirectory& directory) {
   }
   // The definition's pull_policy could move a tag again.
   return directory.compose({"create", "--pull", "missing"}, project_.pinned_definition);
+}
+
+Result<void> ProjectSetup::note_older_volumes() {
+  if (has_noted_older_) return {};
+  const Result<JsonTree> volumes = ask_docker({.path = "/volumes"});
+  if (!volumes) return fail(volumes);
+  for (const JsonTree& each : json_field(*volumes, "Volumes")) {
+    if (json_field(each, "Options").empty()) older_volumes_.insert(json_text(each, "Name"));
+  }
+  has_noted_older_ = true;
+  return {};
 }
 
 Result<void> ProjectSetup::read_files(const ProjectDirectory& directory) {
@@ -65,9 +77,8 @@ Result<void> ProjectSetup::check_machine() const {
   for (const auto& [name, key] : definition.volumes) {
     const Result<DockerVolume> volume = DockerVolume::find(name, host_.directory);
     if (!volume) return fail(volume);
-    const bool is_older = !has_cleared_ || older_volumes_.contains(name);
     if (volume->kind == DockerVolume::Kind::elsewhere ||
-        (volume->kind == DockerVolume::Kind::ordinary && is_older))
+        (volume->kind == DockerVolume::Kind::ordinary && older_volumes_.contains(name)))
       return volume_in_the_way(name);
   }
   return check_project_name(definition.name, host_.directory);
@@ -82,17 +93,11 @@ Result<void> ProjectSetup::clear_former_ownership(const ProjectDirectory& direct
     if (auto removed = remove_container(each, options_.discards_anonymous_volumes); !removed)
       return removed;
   }
-  const Result<JsonTree> volumes = ask_docker({.path = "/volumes"});
-  if (!volumes) return fail(volumes);
-  for (const JsonTree& each : json_field(*volumes, "Volumes")) {
-    const std::string name = json_text(each, "Name");
-    if (!project_.definition.volumes.contains(name)) {
-      older_volumes_.insert(name);
-    } else if (const Result<DockerVolume> own = DockerVolume::find(name, directory.path());
-               own && own->kind == DockerVolume::Kind::replicated) {
-      const std::string& key = project_.definition.volumes.at(name);
-      if (auto renewed = clear_bound_volume(directory, *own, key); !renewed) return renewed;
-    }
+  for (const auto& [name, key] : project_.definition.volumes) {
+    const Result<DockerVolume> own = DockerVolume::find(name, directory.path());
+    if (!own) return fail(own);
+    if (own->kind != DockerVolume::Kind::replicated) continue;
+    if (auto renewed = clear_bound_volume(directory, *own, key); !renewed) return renewed;
   }
   return {};
 }

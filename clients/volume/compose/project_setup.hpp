@@ -33,6 +33,7 @@ class ProjectSetup {
   const CreatedProject& project() const { return project_; }
 
  private:
+  Result<void> note_older_volumes();
   Result<void> read_files(const ProjectDirectory& directory);
   Result<void> check_machine() const;
   Result<void> clear_former_ownership(const ProjectDirectory& directory);
@@ -44,6 +45,7 @@ class ProjectSetup {
   const ComposeOptions& options_;
   ContainerWatch& watch_;
   CreatedProject project_;
+  bool has_noted_older_ = false;
   bool has_cleared_ = false;
   bool has_built_ = false;
   // The unreplicated Docker volumes from before this ownership, which may have the user's data.

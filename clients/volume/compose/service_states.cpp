@@ -38,7 +38,9 @@ ProjectState ServiceStates::judge(const ProjectRecord& record,
     services.insert(each.service);
     Run& run = runs[each.id + each.started_at] = runs_[each.id + each.started_at];
     if (!each.is_running && !run.seen_exited_at) run.seen_exited_at = now;
-    if (each.is_running) {
+    if (each.is_paused) {
+      note_state(project, ServiceState::exited, each.service, "has been paused.");
+    } else if (each.is_running) {
       judge_running(each, run, std::min(time, kMaxJudgedTime), project);
     } else if (now < *run.seen_exited_at + kStopEventTime) {
       project.is_unsettled = true;

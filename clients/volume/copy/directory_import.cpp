@@ -75,14 +75,26 @@ Result<void> check_imported_before(const ClusterClient& cluster, const FoundVolu
                   "another name.");
 }
 
+Result<void> claim_import(const ClusterClient& cluster, const ImportOptions& options) {
+  const Result<FoundVolume> volume =
+      find_or_create_volume(cluster, options.name, {.is_importing = true}, end_of_patience());
+  if (!volume) return fail(volume);
+  VolumeHold hold(cluster, volume->address, options.lease);
+  if (auto started = hold.start(options.directory); !started) return started;
+  return take_for_import(hold, *volume);
+}
+
 Result<void> gather_if_new(const ClusterClient& cluster, const ImportOptions& options) {
   if (!options.gather) return {};
+  const auto gather = [&] {
+    return options.gather([&] { return claim_import(cluster, options); });
+  };
   const Result<FoundVolume> volume = find_volume(cluster, options.name, end_of_patience());
-  if (volume) return volume->state.is_importing ? options.gather() : Result<void>();
+  if (volume) return volume->state.is_importing ? gather() : Result<void>();
   const ErrorReason reason = volume.error().reason;
   const bool is_new =
       reason == ErrorReason::unknown_database || reason == ErrorReason::not_a_volume;
-  return is_new ? options.gather() : fail(volume);
+  return is_new ? gather() : fail(volume);
 }
 
 Result<void> store_originals(const ClusterClient& cluster, const ImportOptions& options) {

@@ -11,6 +11,9 @@
 
 namespace quorate::volume {
 
+// Creates the volume, or fails unless this machine may import it.
+using ClaimImport = std::function<Result<void>()>;
+
 struct ImportOptions {
   std::string name;
   // Canonical. No volume is mounted on it.
@@ -18,8 +21,9 @@ struct ImportOptions {
   // As for VolumeCache::open(). The caller does not have it open.
   std::filesystem::path cache;
   std::chrono::milliseconds lease;
-  // If given, it is called first, and may add files. A complete volume does without it.
-  std::function<Result<void>()> gather = {};
+  // If given, it is called first, and may add files once it has called `claim`. A complete volume
+  // does without it.
+  std::function<Result<void>(const ClaimImport& claim)> gather = {};
 };
 
 // Blocks, and owns the volume meanwhile under a lease of its own. No thread outlives the call.

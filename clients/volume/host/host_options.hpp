@@ -3,9 +3,12 @@
 
 #include <csignal>
 #include <filesystem>
+#include <memory>
 
 #include "clients/fuse/mount_lease.hpp"
 #include "clients/volume/address/ip_address.hpp"
+#include "clients/volume/copy/directory_import.hpp"
+#include "clients/volume/host/exit_log.hpp"
 #include "clients/volume/host/failure_streak.hpp"
 #include "clients/volume/host/response_relay.hpp"
 
@@ -28,7 +31,8 @@ struct HostOptions {
   mount::Millis lease = mount::kDefaultLease;
   bool imports = false;
   // See ImportOptions.
-  std::function<Result<void>(const std::filesystem::path& directory)> gather = {};
+  std::function<Result<void>(const std::filesystem::path& directory, const ClaimImport& claim)>
+      gather = {};
   // False with `--sync response`.
   bool calls_wait = true;
   RelayOptions relay = {};
@@ -44,6 +48,7 @@ struct HostOptions {
   // See StandbyOptions.
   bool yields = false;
   FailureStreak failures = {};
+  std::shared_ptr<ExitLog> exits = std::make_shared<ExitLog>();
   // See OwnerWatch::Link.
   mount::Millis stays_stuck_until{0};
 };

@@ -151,6 +151,7 @@ class HostProcess {
     if (!is_owner) report.mode = "standby";
     if (options_.floating_address) report.address = options_.floating_address->text();
     report.problem = application_.problem();
+    report.exits = options_.exits->list();
     if (is_owner) {
       report.application = application_.report();
       // Such as a port that is taken. The host's exit code stands in for the command's.

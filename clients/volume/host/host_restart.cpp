@@ -19,9 +19,28 @@ struct RestartHead {
   sigset_t first_blocked = {};
   std::array<char, 16> process_name = {};
   bool yields = false;
+  bool is_of_root = false;
+  bool keeps_members = false;
   FailureStreak failures = {};
   mount::Millis stays_stuck_until{0};
 };
+
+// Each exit follows the texts, as its time, its code, a space, its cause and a NUL.
+std::string texts_of_exits(const ExitLog& exits) {
+  std::string bytes;
+  for (const auto& [at_ms, exit_code, cause] : exits.list()) {
+    bytes += std::to_string(at_ms) + ' ' + std::to_string(exit_code) + ' ' +
+             cause.substr(0, cause.find('\0')) + '\0';
+  }
+  return bytes;
+}
+
+void read_exits(std::istream& file, ExitLog& exits) {
+  std::int64_t at_ms = 0;
+  int exit_code = 0;
+  for (std::string cause; std::getline((file >> at_ms >> exit_code).ignore(), cause, '\0');)
+    exits.add(static_cast<std::uint8_t>(exit_code), cause, at_ms);
+}
 
 }  // namespace
 
@@ -29,14 +48,18 @@ Result<void> restart_host(const HostOptions& options, const ClientOptions& clien
   const child::SignalRelay& signals = child::SignalRelay::of_process();
   RestartHead head{.first_blocked = signals.hold_for_exec(),
                    .yields = options.yields,
+                   .is_of_root = client.is_of_root,
+                   .keeps_members = client.keeps_members,
                    .failures = options.failures,
                    .stays_stuck_until = options.stays_stuck_until};
   if (signals.is_stop_requested() || signals.has_relayed_stop()) return {};
   ::prctl(PR_GET_NAME, head.process_name.data());
   std::string bytes(reinterpret_cast<const char*>(&head), sizeof(head));
-  for (const std::string& text : {client.authorization, options.directory.native(),
-                                  options.cache.native(), options.working_directory.native()})
+  for (const std::string& text :
+       {client.url, client.authorities, client.authorization, options.directory.native(),
+        options.cache.native(), options.working_directory.native()})
     bytes += text + '\0';
+  bytes += texts_of_exits(*options.exits);
   const OwnedDescriptor file(::memfd_create("restart", 0));
   if (::write(file.get(), bytes.data(), bytes.size()) != std::ssize(bytes))
     return file_error("write", "the state for standing by again");
@@ -59,13 +82,18 @@ Result<void> resume_host(HostOptions& options, ClientOptions& client) {
   std::ifstream file("/proc/self/fd/" + std::to_string(descriptor.get()));
   RestartHead head;
   file.read(reinterpret_cast<char*>(&head), sizeof(head));
-  std::getline(file, client.authorization, '\0');
+  // The login must go to the server that it is for, whatever the defaults lead to by now.
+  for (std::string* const text : {&client.url, &client.authorities, &client.authorization})
+    std::getline(file, *text, '\0');
+  client.is_of_root = head.is_of_root;
+  client.keeps_members = head.keeps_members;
   for (auto* const path : {&options.directory, &options.cache, &options.working_directory}) {
     std::string text;
     std::getline(file, text, '\0');
     *path = text;
   }
   if (!file) return fail(ErrorCode::io_error, "Cannot read the state for standing by again.");
+  read_exits(file, *options.exits);
   options.yields = head.yields;
   options.failures = head.failures;
   options.stays_stuck_until = head.stays_stuck_until;

@@ -68,6 +68,11 @@ Result<std::optional<int>> SupervisedCommand::poll() {
     warn_of_kill(stop_timeout());
   }
   const int exit_code = code->value_or(kKilledCode);
+  if (!is_asked_to_end()) {
+    host_.exits->add(static_cast<std::uint8_t>(exit_code),
+                     kill_at_ ? "The command has failed its health checks."
+                              : "The command has exited with " + std::to_string(exit_code) + ".");
+  }
   const bool restarts = supervision_.restarts && !is_asked_to_end();
   if (restarts) plan_restart(static_cast<std::uint8_t>(exit_code));
   ApplicationReport exited{.state = ApplicationReport::State::exited};
