@@ -26,7 +26,18 @@ std::string with_problem(std::string detail, const MountReport& host) {
   return host.problem.empty() ? std::move(detail) : detail + " " + host.problem;
 }
 
-Verdict failure_on(const MountReport& host, bool runs_again) {
+struct Judgement {
+  Verdict verdict = {};
+  // The host whose problem the verdict quotes, if any.
+  const MountReport* quoted = nullptr;
+};
+
+Judgement about_host(HealthReason reason, std::string detail, const MountReport& host) {
+  return {.verdict = {.reason = reason, .detail = with_problem(std::move(detail), host)},
+          .quoted = &host};
+}
+
+Judgement failure_on(const MountReport& host, bool runs_again) {
   const ApplicationReport& application = host.application;
   // A host that gives a cause may have failed in another way than by an exit.
   std::string detail = "Its command has exited with " + std::to_string(application.exit_code);
@@ -38,38 +49,31 @@ Verdict failure_on(const MountReport& host, bool runs_again) {
     detail += (host.problem.empty() ? ", and has failed " : ", ") +
               std::to_string(application.failures) + " times in a row";
   }
-  return {.reason = HealthReason::application_failing,
-          .detail = with_problem(
-              detail + (runs_again ? ". It runs now, but not for a minute yet." : "."), host)};
+  return about_host(HealthReason::application_failing,
+                    detail + (runs_again ? ". It runs now, but not for a minute yet." : "."), host);
 }
 
-Verdict judge_running_owner(const MountReport& owner) {
+Judgement judge_running_owner(const MountReport& owner) {
   if (owner.lag_ms >= kStalledOwnerMs && obeys(VolumeRule::name_stalled_owner)) {
-    return {.reason = HealthReason::owner_stalled,
-            .detail = "Its owner on " + owner.host + " has waited for its disk or a commit for " +
-                      std::to_string(owner.lag_ms / 1'000) + " s."};
+    return {{.reason = HealthReason::owner_stalled,
+             .detail = "Its owner on " + owner.host + " has waited for its disk or a commit for " +
+                       std::to_string(owner.lag_ms / 1'000) + " s."}};
   }
-  if (owner.application.state == ApplicationReport::State::starting) {
-    return {
-        .reason = HealthReason::application_starting,
-        .detail = with_problem("Its application is still starting on " + owner.host + ".", owner)};
-  }
-  if (owner.application.state == ApplicationReport::State::unhealthy) {
-    return {.reason = HealthReason::application_unhealthy,
-            .detail = with_problem("Its application fails its health checks on " + owner.host + ".",
-                                   owner)};
-  }
+  if (owner.application.state == ApplicationReport::State::starting)
+    return about_host(HealthReason::application_starting,
+                      "Its application is still starting on " + owner.host + ".", owner);
+  if (owner.application.state == ApplicationReport::State::unhealthy)
+    return about_host(HealthReason::application_unhealthy,
+                      "Its application fails its health checks on " + owner.host + ".", owner);
   // Without a cause, the command has ended as it should, and its host is leaving.
   if (owner.application.state == ApplicationReport::State::exited && !owner.problem.empty())
     return failure_on(owner, false);
   return {};
 }
 
-}  // namespace
-
-Verdict judge_volume(const VolumeStatus& status) {
+Judgement judge_hosts(const VolumeStatus& status) {
   if (!status.state)
-    return {.reason = HealthReason::unreadable, .detail = status.state.error().message};
+    return {{.reason = HealthReason::unreadable, .detail = status.state.error().message}};
   const bool is_owned = has_running_owner(status);
   if (const MountReport* const host = most_failed_host(status)) {
     using State = ApplicationReport::State;
@@ -79,13 +83,19 @@ Verdict judge_volume(const VolumeStatus& status) {
   }
   if (is_owned) return judge_running_owner(*status.owner);
   if (status.owner) {
-    return {.reason = HealthReason::no_owner,
-            .detail = "Its owner on " + status.owner->host + " does not report."};
+    return {{.reason = HealthReason::no_owner,
+             .detail = "Its owner on " + status.owner->host + " does not report."}};
   }
   if (running_standbys(status) == 0) return {};
-  return {.reason = HealthReason::no_owner,
-          .detail = status.state->is_importing ? "Its import is unfinished."
-                                               : "No standby has taken it over yet."};
+  return {{.reason = HealthReason::no_owner,
+           .detail = status.state->is_importing ? "Its import is unfinished."
+                                                : "No standby has taken it over yet."}};
+}
+
+}  // namespace
+
+Verdict judge_volume(const VolumeStatus& status) {
+  return judge_hosts(status).verdict;
 }
 
 std::vector<std::string> volume_warnings(const VolumeStatus& status) {
@@ -94,9 +104,8 @@ std::vector<std::string> volume_warnings(const VolumeStatus& status) {
     warnings.emplace_back("It has no standby.");
   for (const std::string& host : hosts_with_full_cache(status))
     warnings.push_back("The disk of its cache on " + host + " is full.");
-  // Otherwise, the verdict has it.
   if (has_running_owner(status) && !status.owner->problem.empty() &&
-      !judge_volume(status).detail.contains(status.owner->problem))
+      judge_hosts(status).quoted != &*status.owner)
     warnings.push_back(
         with_problem("Its owner on " + status.owner->host + " reports:", *status.owner));
   for (const MountReport& host : status.standbys) {
