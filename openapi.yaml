@@ -4146,6 +4146,182 @@ paths:
         default:
           $ref: '#/components/responses/HttpError'
 
+  /v1/volumes/{name}/files:
+    get:
+      tags: [Mounts]
+      operationId: getVolumeFiles
+      x-permission: admin
+      summary: List a directory of a volume
+      description: |
+        Returns up to 200 of its files by name, as the cluster has them. In names and paths, a backslash is doubled, and a
+        control character or a byte that is not UTF-8 is written as `\xNN`.
+      parameters:
+        - $ref: '#/components/parameters/DatabaseName'
+        - name: path
+          in: query
+          description: The directory, such as `data/uploads`. Links are not followed. Without it, the top directory.
+          schema:
+            type: string
+        - name: after
+          in: query
+          description: Only files whose names come after this one. Pass the `next` of the previous page.
+          schema:
+            type: string
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The files.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/VolumeFiles'
+              example:
+                files:
+                  - {name: compose.yaml, type: file, bytes: 412, modified_at: '2026-05-01T12:30:00Z'}
+                next: null
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/NotAVolume'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/HttpError'
+
+  /v1/volumes/{name}/move:
+    post:
+      tags: [Mounts]
+      operationId: postVolumeMove
+      x-permission: admin
+      summary: Move a volume to a standby
+      description: |
+        Asks the owner to stop its application and leave the volume, and returns at once. `GET /v1/volumes` shows the new
+        owner. It is refused with 409 unless a standby is ready.
+      parameters:
+        - $ref: '#/components/parameters/DatabaseName'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/VolumeMoveRequest'
+            example:
+              to: 5f3a9c0e7b21d846
+      responses:
+        '204':
+          description: The owner has been asked.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/VolumeNotReady'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskFull'
+        default:
+          $ref: '#/components/responses/HttpError'
+
+  /v1/volumes/{name}/restore:
+    post:
+      tags: [Mounts]
+      operationId: postVolumeRestore
+      x-permission: admin
+      summary: Take a volume back to an earlier point
+      description: |
+        Reads that state from the continuous backup, stops the application, keeps the present as a fork, and replaces the
+        files. A host then starts the application. This takes as long as two copies of the volume, and goes on if the client
+        leaves. A witness refuses it.
+      parameters:
+        - $ref: '#/components/parameters/DatabaseName'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/VolumeRestoreRequest'
+            example:
+              at: '2026-05-01T12:30:00Z'
+      responses:
+        '200':
+          description: The volume is restored.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/RestoredVolume'
+              example:
+                index: 52117
+                fork: wiki.before-restore-20260501-9f3c51d0
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/VolumeNotReady'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskFull'
+        default:
+          $ref: '#/components/responses/HttpError'
+
   /v1/users:
     get:
       tags: [Access]
@@ -6550,6 +6726,19 @@ components:
         application/problem+json:
           schema:
             $ref: '#/components/schemas/Problem'
+    VolumeNotReady:
+      description: |
+        `precondition_failed` with the reason `not_a_volume`, or with `volume_not_ready` if the volume cannot be moved or
+        restored like this.
+      headers:
+        Quorate-Index:
+          $ref: '#/components/headers/QuorateIndex'
+        X-Request-Id:
+          $ref: '#/components/headers/XRequestId'
+      content:
+        application/problem+json:
+          schema:
+            $ref: '#/components/schemas/Problem'
     HistoryOrMount:
       description: |
         `precondition_failed`: a database cannot have both a history of rows and a mount that writes. Nothing was changed.
@@ -8458,6 +8647,32 @@ components:
           type: string
           maxLength: 600
           description: What is wrong with an owner's application, or why a standby could not run it. It has no control characters.
+        exits:
+          type: array
+          maxItems: 3
+          description: The latest exits of the application on this host that nobody had asked for.
+          items:
+            $ref: '#/components/schemas/ReportedExit'
+    ReportedExit:
+      type: object
+      description: An exit, as its host reports it.
+      additionalProperties: false
+      properties:
+        at_ms:
+          type: integer
+          format: int64
+          minimum: 0
+          maximum: 253402300799999
+          description: When it happened, in milliseconds since 1970.
+        exit_code:
+          type: integer
+          minimum: 0
+          maximum: 255
+          description: Its exit code.
+        cause:
+          type: string
+          maxLength: 200
+          description: What happened. It has no control characters.
     MountReceipt:
       type: object
       description: The response to a mount's report.
@@ -8621,6 +8836,94 @@ components:
           type: array
           items: {type: string}
           description: For people, what could stop it.
+        exits:
+          type: array
+          description: Newest first, the last three of each host that runs, or has failed within the last minute.
+          items:
+            $ref: '#/components/schemas/VolumeExit'
+    VolumeExit:
+      type: object
+      description: An end of the application that nobody had asked for, or a start that has failed.
+      required: [time, host, exit_code, cause]
+      properties:
+        time:
+          type: string
+          description: When it happened, by the host's clock, as in RFC 3339.
+        host:
+          type: string
+          description: Where it happened.
+        exit_code:
+          type: integer
+          description: That of the command or the service. A start that has failed has 1.
+        cause:
+          type: string
+          description: For people, what happened.
+    VolumeFile:
+      type: object
+      description: A name in a directory of a volume.
+      required: [name, type, bytes, modified_at]
+      properties:
+        name:
+          type: string
+          description: Its name.
+        type:
+          type: string
+          description: '`file`, `directory` or `link`.'
+        bytes:
+          type: integer
+          format: int64
+          description: The size of a file; otherwise 0.
+        modified_at:
+          type: string
+          description: When it was last written, as in RFC 3339.
+        target:
+          type: string
+          description: Where a link leads.
+    VolumeFiles:
+      type: object
+      description: Some of a directory's files.
+      required: [files, next]
+      properties:
+        files:
+          type: array
+          items:
+            $ref: '#/components/schemas/VolumeFile'
+          description: The files, by name.
+        next:
+          type: string
+          nullable: true
+          description: The `after` of the next page, or null.
+    VolumeMoveRequest:
+      type: object
+      description: Where a volume should go.
+      additionalProperties: false
+      properties:
+        to:
+          type: string
+          pattern: '^[0-9A-Fa-f]{16}$'
+          description: The `id` of a standby. Without it, any may take the volume.
+    VolumeRestoreRequest:
+      type: object
+      description: The point to which a volume goes back.
+      required: [at]
+      additionalProperties: false
+      properties:
+        at:
+          description: >-
+            An index of the log (an integer), or a time of RFC 3339 (a string). A time without a fraction includes all of its
+            second.
+    RestoredVolume:
+      type: object
+      description: The result of a volume's restore.
+      required: [index, fork]
+      properties:
+        index:
+          type: integer
+          format: int64
+          description: The index at which the files were replaced.
+        fork:
+          type: string
+          description: The new volume that has the files as they were before, with every acknowledged write.
     VolumePage:
       type: object
       description: Some of the volumes.
@@ -9515,7 +9818,7 @@ components:
             may add values. For SQL: `syntax`, `several_statements`, `no_statement`, `unknown_column`,
             `datatype_mismatch` and `read_only`. For databases: `unknown_database` (404), `database_exists` (409) and
             `database_full` (413). For mounts: `database_owned`, `database_replaced` and `pages_stale` (409). For volumes:
-            `not_a_volume` and `database_is_volume` (409). These eight are
+            `not_a_volume`, `database_is_volume` and `volume_not_ready` (409). These nine are
             explained at `/problems/REASON`. With `pages_interrupted` (503), retry a commit of pages from its first part.
         retryable:
           type: boolean

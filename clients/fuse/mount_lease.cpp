@@ -31,14 +31,14 @@ bool is_of_leader(const std::string& response) {
 }
 
 // It may quote another program's output, and a report that the leader refuses would end the lease.
-std::string reportable(std::string_view problem) {
+std::string reportable(std::string_view problem, std::size_t max_bytes) {
   std::string line;
   while (!problem.empty()) {
     const std::size_t length = utf8_sequence_length(problem);
     const auto first = static_cast<unsigned char>(problem.front());
     const std::string_view character =
         length == 0 || first < ' ' || first == '\x7f' ? " " : problem.substr(0, length);
-    if (line.size() + character.size() > kMaxProblemBytes) break;
+    if (line.size() + character.size() > max_bytes) break;
     line += character;
     problem.remove_prefix(std::max<std::size_t>(length, 1));
   }
@@ -49,7 +49,12 @@ void add_health(JsonTree& body, const MountReport& report) {
   if (report.is_cache_full) body["is_cache_full"] = true;
   add_application(body, report.application);
   if (!report.address.empty()) body["address"] = report.address;
-  if (!report.problem.empty()) body["problem"] = reportable(report.problem);
+  if (!report.problem.empty()) body["problem"] = reportable(report.problem, kMaxProblemBytes);
+  for (const ApplicationExit& each : report.exits) {
+    body["exits"].push_back({{"at_ms", std::max<std::int64_t>(each.at_ms, 0)},
+                             {"exit_code", each.exit_code},
+                             {"cause", reportable(each.cause, ApplicationExit::kMaxCauseBytes)}});
+  }
 }
 
 }  // namespace

@@ -28,7 +28,8 @@ constexpr auto kReasonNames = std::to_array<std::string_view>({"",
                                                                "database_owned",
                                                                "not_a_volume",
                                                                "database_is_volume",
-                                                               ""});
+                                                               "",
+                                                               "volume_not_ready"});
 
 std::string line_prefix(std::size_t line) {
   return "Line " + std::to_string(line) + ": ";

@@ -54,6 +54,8 @@ enum class ErrorReason : std::uint8_t {
   database_is_volume,
   // A copy has lost the users and tokens, and has no other fault.
   accounts_lost,
+  // As the volume and its hosts are, it cannot be moved or restored.
+  volume_not_ready,
 };
 
 // Returns the snake_case name that clients see. Empty for `none`, and for the reasons that the

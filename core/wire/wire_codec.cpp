@@ -214,12 +214,15 @@ void fields(auto& visit, Like<DatabasesCall> auto& m) {
 void fields(auto& visit, Like<ApplicationReport> auto& m) {
   visit(m.state, m.exit_code, m.failures);
 }
+void fields(auto& visit, Like<ApplicationExit> auto& m) {
+  visit(m.at_ms, m.exit_code, m.cause);
+}
 void fields(auto& visit, Like<MountReport> auto& m) {
   visit(m.id, m.user, m.host, m.directory, m.mode, m.databases, m.lag_ms, m.locks, m.is_leaving,
         m.silent_ms);
   if (visit.version() >= kVersionOfVolumes) visit(m.volume);
   if (visit.version() >= kVersionOfHealth)
-    visit(m.application, m.is_cache_full, m.is_successor, m.address, m.problem);
+    visit(m.application, m.is_cache_full, m.is_successor, m.address, m.problem, m.exits);
 }
 void fields(auto& visit, Like<MountsCall> auto& m) {
   visit(m.report, m.id);

@@ -276,7 +276,8 @@ BodyPlan Api::route(HttpRequest& request) const {
     return {.max_bytes = kMaxSettingBodyBytes};
   // A host cannot split its commits or reports, and would end if one were refused.
   constexpr std::size_t kMaxHostBodyBytes = volume::kMaxCommitBytes + 64UL * 1024;
-  if (request.path.starts_with("/v1/volume") || request.path.starts_with("/v1/mounts/")) {
+  if (request.path == "/v1/volume" || request.path.starts_with("/v1/volume/") ||
+      request.path.starts_with("/v1/mounts/")) {
     const std::size_t needed = std::min<std::size_t>(kMaxHostBodyBytes, limits.body_memory_bytes);
     if (body != RouteBody::none)
       return {.max_bytes = std::max<std::size_t>(limits.body_bytes, needed)};

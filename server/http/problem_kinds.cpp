@@ -186,6 +186,10 @@ const auto& reason_kinds() {
       {to_string(ErrorReason::database_is_volume), 409, "Database is a volume",
        "The database stores a directory, and only its owner writes to it. Nothing was applied. "
        "Change its files through `quorate run`."},
+      {to_string(ErrorReason::volume_not_ready), 409, "Volume is not ready",
+       "The volume cannot be moved or restored like this, for example because it has no standby or "
+       "no backup. "
+       "`detail` names the cause. GET /v1/volumes shows its hosts."},
   });
   return kinds;
 }

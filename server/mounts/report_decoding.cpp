@@ -65,6 +65,44 @@ Result<ApplicationReport> expect_application(const JsonPointer& place, JsonValue
   return application;
 }
 
+Result<ApplicationExit> expect_exit(const JsonPointer& place, JsonValue& value) {
+  constexpr std::int64_t kEndOfYear9999Ms = 253'402'300'799'999;
+  const Result<JsonValue::Object*> object = expect_object(place, value);
+  if (!object) return fail(object);
+  ApplicationExit exit;
+  std::int64_t exit_code = 0;
+  std::optional<Error> error;
+  for (auto& [name, field] : **object) {
+    if (name == "at_ms") {
+      store(expect_integer(place.at(name), field, 0, kEndOfYear9999Ms), exit.at_ms, error);
+    } else if (name == "exit_code") {
+      store(expect_integer(place.at(name), field, 0, UINT8_MAX), exit_code, error);
+    } else if (name == "cause") {
+      store(expect_label(place.at(name), field, ApplicationExit::kMaxCauseBytes), exit.cause,
+            error);
+    } else {
+      return unknown_field(place, name, "at_ms, exit_code, cause");
+    }
+  }
+  if (error) return fail(std::move(*error));
+  exit.exit_code = static_cast<std::uint8_t>(exit_code);
+  return exit;
+}
+
+Result<std::vector<ApplicationExit>> expect_exits(const JsonPointer& place, JsonValue& value) {
+  JsonValue::Array* const items = value.as<JsonValue::Array>();
+  if (items == nullptr) return wrong_type(place, value, "an array");
+  if (items->size() > ApplicationExit::kMostKept)
+    return too_large(place, "has too many items", ApplicationExit::kMostKept);
+  std::vector<ApplicationExit> exits;
+  for (JsonValue& item : *items) {
+    Result<ApplicationExit> exit = expect_exit(place.at(exits.size()), item);
+    if (!exit) return fail(exit);
+    exits.push_back(std::move(*exit));
+  }
+  return exits;
+}
+
 }  // namespace
 
 Result<MountReport> decode_mount_report(const HttpRequest& request) {
@@ -105,10 +143,12 @@ Result<MountReport> decode_mount_report(const HttpRequest& request) {
       store(expect_label(place, value), report.address, error);
     } else if (name == "problem") {
       store(expect_label(place, value, kMaxProblemBytes), report.problem, error);
+    } else if (name == "exits") {
+      store(expect_exits(place, value), report.exits, error);
     } else {
       return unknown_field(root, name,
                            "host, directory, mode, databases, lag_ms, locks, leaving, volume, "
-                           "application, is_cache_full, address, problem");
+                           "application, is_cache_full, address, problem, exits");
     }
   }
   if (error) return fail(std::move(*error));

@@ -1,4 +1,6 @@
 // GET /v1/volume and /v1/volumes
+#include <algorithm>
+#include <map>
 #include <utility>
 
 #include "common/json/application_json.hpp"
@@ -7,6 +9,7 @@
 #include "server/api/admin/cluster_json.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/mount_list.hpp"
+#include "server/backup/format/backup_catalog.hpp"
 #include "server/http/await_result.hpp"
 #include "server/volumes/volume_handlers.hpp"
 #include "server/volumes/volume_verdict.hpp"
@@ -24,6 +27,25 @@ JsonTree volume_host_json(const MountReport& host) {
   if (!host.address.empty()) json["address"] = host.address;
   if (!host.problem.empty()) json["problem"] = host.problem;
   return json;
+}
+
+// Newest first.
+JsonTree exits_json(const volume::VolumeStatus& status) {
+  std::multimap<std::int64_t, JsonTree, std::greater<>> by_time;
+  const auto add = [&by_time](const MountReport& host) {
+    for (const ApplicationExit& each : host.exits) {
+      by_time.emplace(each.at_ms, JsonTree{{"time", quorate::time_text(each.at_ms)},
+                                           {"host", host.host},
+                                           {"exit_code", each.exit_code},
+                                           {"cause", each.cause}});
+    }
+  };
+  if (status.owner) add(*status.owner);
+  std::ranges::for_each(status.standbys, add);
+  std::ranges::for_each(status.failed_hosts, add);
+  JsonTree exits = JsonTree::array();
+  for (auto& [at_ms, each] : by_time) exits.push_back(std::move(each));
+  return exits;
 }
 
 JsonTree volume_json(const volume::VolumeStatus& status) {
@@ -45,6 +67,7 @@ JsonTree volume_json(const volume::VolumeStatus& status) {
   for (const MountReport& host : status.standbys)
     json["standbys"].push_back(volume_host_json(host));
   json["warnings"] = volume::volume_warnings(status);
+  json["exits"] = exits_json(status);
   return json;
 }
 

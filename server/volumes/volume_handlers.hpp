@@ -10,5 +10,8 @@ HandlerResult post_volume(const ServedDatabase& served, const HttpRequest& reque
 
 HandlerResult get_volume(const ServedDatabase& served, const HttpRequest& request);
 HandlerResult get_volumes(const ClusterServices& services, const HttpRequest& request);
+HandlerResult get_volume_files(const ClusterServices& services, const HttpRequest& request);
+HandlerResult post_volume_move(const ClusterServices& services, const HttpRequest& request);
+HandlerResult post_volume_restore(const ClusterServices& services, const HttpRequest& request);
 
 }  // namespace quorate

@@ -54,9 +54,9 @@ An error response is `application/problem+json`, and has one of these codes in `
 at `/problems/{code}`. [Transactions](../guides/transactions.md#outcomes-and-errors) explains `outcome` and when
 to retry.
 
-Eight values of `reason` have a status and a page of their own: `unknown_database` (404), `database_full` (413), and
-`database_exists`, `database_owned`, `database_replaced`, `pages_stale`, `not_a_volume` and
-`database_is_volume` (409)."""
+Nine values of `reason` have a status and a page of their own: `unknown_database` (404), `database_full` (413), and
+`database_exists`, `database_owned`, `database_replaced`, `pages_stale`, `not_a_volume`,
+`database_is_volume` and `volume_not_ready` (409)."""
 
 METRICS_INTRODUCTION = """\
 `GET /metrics` returns these in the Prometheus text format. A histogram has the usual `_bucket`, `_sum` and `_count`

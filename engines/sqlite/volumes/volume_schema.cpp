@@ -70,6 +70,15 @@ bool is_volume_file(const std::filesystem::path& file) {
   return opened && (*opened)->read(0, kHeaderBytes, header) && has_volume_mark(header);
 }
 
+Result<void> check_complete_volume(const std::filesystem::path& file) try {
+  SQLite::Database database(file.string(), SQLite::OPEN_READWRITE);
+  if (auto known = check_volume_schema(database); !known) return known;
+  if (database.execAndGet("SELECT is_importing FROM volume").getInt() == 0) return {};
+  return fail(ErrorCode::precondition_failed, "The volume's import is not complete.");
+} catch (const SQLite::Exception& error) {
+  return fail(ErrorCode::io_error, std::string("The volume cannot be read: ") + error.what());
+}
+
 bool has_no_schema(SQLite::Database& database) {
   return database.execAndGet("SELECT count(*) FROM main.sqlite_master").getInt() == 0;
 }

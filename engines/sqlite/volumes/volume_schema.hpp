@@ -16,6 +16,8 @@ namespace quorate::volume {
 bool has_volume_mark(std::string_view first_page);
 // Returns false if it cannot be read. No connection of this process may have it open.
 bool is_volume_file(const std::filesystem::path& file);
+// Error: precondition_failed, if that plain file is no volume, or one whose import has not ended.
+Result<void> check_complete_volume(const std::filesystem::path& file);
 
 // The rest throws SQLite::Exception.
 

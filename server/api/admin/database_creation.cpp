@@ -6,10 +6,8 @@
 
 #include "core/util/digest.hpp"
 #include "core/util/random_number.hpp"
-#include "server/api/admin/pending_base.hpp"
 #include "server/api/database_description.hpp"
 #include "server/api/idempotency_header.hpp"
-#include "server/backup/restoring/past_database.hpp"
 #include "server/http/await_result.hpp"
 #include "server/http/problem.hpp"
 #include "server/settings/settings_service.hpp"
@@ -22,26 +20,6 @@ using boost::asio::awaitable;
 // With an Idempotency-Key, these bits of the new id come from the request, so a retry on any node
 // recognizes its database. The others stay random: attempts may overlap, or have been dropped.
 constexpr DatabaseId kKeyedIdBits = 0xFFFF'FFFF'0000'0000;
-
-// A fork reads the copy of its own process.
-awaitable<Result<void>> check_has_copies(const ClusterServices& services) {
-  if (!std::ranges::all_of(services.running.config().nodes, &NodeConfig::witness))
-    co_return Result<void>();
-  const Deadline deadline = deadline_after(services.limits.core.default_timeout);
-  auto start = [&](Cluster::Callback<ClusterStatus> done) {
-    services.process.cluster.status({.deadline = deadline}, std::move(done));
-  };
-  const Result<ClusterStatus> status =
-      co_await await_result<ClusterStatus>(deadline, std::move(start));
-  std::string message =
-      "This server is a witness, and has no data to fork. Send the request to a data node";
-  if (status) {
-    const auto leader = std::ranges::find(status->nodes, status->leader, &NodeStatus::id);
-    if (leader != status->nodes.end() && leader->role != "witness")
-      message += ", such as " + leader->id + (leader->url.empty() ? "" : " at " + leader->url);
-  }
-  co_return fail(ErrorCode::node_unavailable, message + ".");
-}
 
 class DatabaseCreation {
  public:
@@ -127,19 +105,12 @@ class DatabaseCreation {
   }
 
   awaitable<Result<void>> copy_from_backup(PendingBase& base) {
-    const BackupOptions backup = services_.settings.applied().backup_options();
-    if (backup.to.empty()) {
-      co_return fail(
-          ErrorCode::malformed_request,
-          "\"at\" requires a continuous backup, and this server has no --backup-to, or "
-          "its backups are paused. Without \"at\", the database is forked as it is now.");
-    }
-    PendingBase::Writer write = [this, backup](const std::filesystem::path& target) {
-      return copy_past_database(services_.process.cluster, backup,
-                                {.name = wanted_.from, .moment = *wanted_.at}, target,
-                                [this] { return services_.process.stopping.load(); });
-    };
-    co_return co_await base.make(std::move(write));
+    std::optional<PendingBase::Writer> write =
+        writer_of_past(services_, {.name = wanted_.from, .moment = *wanted_.at});
+    if (write) co_return co_await base.make(std::move(*write));
+    co_return fail(ErrorCode::malformed_request,
+                   "\"at\" requires a continuous backup, and this server has no --backup-to, or "
+                   "its backups are paused. Without \"at\", the database is forked as it is now.");
   }
 
   awaitable<Result<DatabaseInfo>> fill_and_name(const DatabaseInfo& unnamed, PendingBase& base) {
@@ -179,6 +150,36 @@ awaitable<Result<DatabaseInfo>> create_database(const ClusterServices& services,
   if (!key) co_return fail(key);
   DatabaseCreation creation(services, request, std::move(wanted), *key);
   co_return co_await creation.run();
+}
+
+awaitable<Result<void>> check_has_copies(const ClusterServices& services) {
+  if (!std::ranges::all_of(services.running.config().nodes, &NodeConfig::witness))
+    co_return Result<void>();
+  const Deadline deadline = deadline_after(services.limits.core.default_timeout);
+  auto start = [&](Cluster::Callback<ClusterStatus> done) {
+    services.process.cluster.status({.deadline = deadline}, std::move(done));
+  };
+  const Result<ClusterStatus> status =
+      co_await await_result<ClusterStatus>(deadline, std::move(start));
+  std::string message =
+      "This server is a witness, and has no data to fork. Send the request to a data node";
+  if (status) {
+    const auto leader = std::ranges::find(status->nodes, status->leader, &NodeStatus::id);
+    if (leader != status->nodes.end() && leader->role != "witness")
+      message += ", such as " + leader->id + (leader->url.empty() ? "" : " at " + leader->url);
+  }
+  co_return fail(ErrorCode::node_unavailable, message + ".");
+}
+
+std::optional<PendingBase::Writer> writer_of_past(const ClusterServices& services,
+                                                  PastDatabase past) {
+  const BackupOptions backup = services.settings.applied().backup_options();
+  if (backup.to.empty()) return std::nullopt;
+  return [&process = services.process, backup,
+          past = std::move(past)](const std::filesystem::path& target) {
+    return copy_past_database(process.cluster, backup, past, target,
+                              [&process] { return process.stopping.load(); });
+  };
 }
 
 awaitable<Result<DatabaseInfo>> change_catalog(const ClusterServices& services,

@@ -8,8 +8,9 @@
 #include <string>
 
 #include "core/cluster/database_info.hpp"
+#include "server/api/admin/pending_base.hpp"
 #include "server/api/cluster_services.hpp"
-#include "server/backup/format/backup_point.hpp"
+#include "server/backup/restoring/past_database.hpp"
 
 namespace quorate {
 
@@ -29,6 +30,12 @@ struct NewDatabase {
 boost::asio::awaitable<Result<DatabaseInfo>> create_database(const ClusterServices& services,
                                                              const HttpRequest& request,
                                                              NewDatabase wanted);
+
+// A fork of the present reads the copy of its own process. Error: node_unavailable, on a witness.
+boost::asio::awaitable<Result<void>> check_has_copies(const ClusterServices& services);
+// Returns what copies that database from the continuous backup, or nothing if there is none.
+std::optional<PendingBase::Writer> writer_of_past(const ClusterServices& services,
+                                                  PastDatabase past);
 
 // DatabaseDirectory's calls, for a request. Error: not_supported, without a directory.
 boost::asio::awaitable<Result<DatabaseInfo>> change_catalog(const ClusterServices& services,

@@ -1,17 +1,14 @@
 // GET /v1/backup, POST /v1/restore
-#include <algorithm>
 #include <filesystem>
 #include <memory>
-#include <set>
 
 #include "common/json/json_tree.hpp"
 #include "core/storage/file.hpp"
 #include "server/api/admin/admin_handlers.hpp"
-#include "server/api/admin/pending_base.hpp"
+#include "server/api/admin/base_installation.hpp"
 #include "server/api/database_description.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/served_database.hpp"
-#include "server/http/async_waiting.hpp"
 #include "server/http/await_result.hpp"
 
 namespace quorate {
@@ -23,9 +20,6 @@ namespace fs = std::filesystem;
 constexpr std::size_t kBackupChunkBytes = 512UL * 1024;
 // Each is a whole copy on disk. `main` can always add its own.
 constexpr std::size_t kMostBackups = 8;
-// For the other nodes, once the leader serves the content. One may lack the room for it.
-constexpr std::chrono::seconds kFollowTime{5};
-constexpr std::chrono::milliseconds kFollowPause{20};
 
 // Streams a backup file. The file has already been unlinked and disappears with the descriptor.
 class FileBody final : public BodyStream {
@@ -56,35 +50,6 @@ Result<ReadConsistency> backup_consistency(const HttpRequest& request) {
   if (*text == "local") return ReadConsistency::local;
   return fail(ErrorCode::malformed_request,
               "consistency must be \"linearizable\" or \"local\" for a backup.");
-}
-
-// Returns the data nodes that run and have applied `index`, as the leader sees them. One that has
-// not reported yet, as just after an election, counts as being at 0.
-boost::asio::awaitable<std::set<std::string>> nodes_at(Cluster& cluster, std::uint64_t index) {
-  const Deadline deadline = deadline_after(kFollowTime);
-  auto start = [&](Cluster::Callback<ClusterStatus> done) {
-    cluster.status({.deadline = deadline}, std::move(done));
-  };
-  const Result<ClusterStatus> status =
-      co_await await_result<ClusterStatus>(deadline, std::move(start));
-  std::set<std::string> ids;
-  if (!status) co_return ids;
-  for (const NodeStatus& node : status->nodes) {
-    const bool is_up = node.state == "running" || node.state == "starting";
-    if (node.role != "witness" && is_up && node.applied_index >= index) ids.insert(node.id);
-  }
-  co_return ids;
-}
-
-// Each node reopens the database. The client's next request may need all of them.
-boost::asio::awaitable<void> wait_for_nodes(Cluster& cluster, const std::set<std::string>& ids,
-                                            std::uint64_t index) {
-  const Deadline deadline = deadline_after(kFollowTime);
-  while (std::chrono::steady_clock::now() < deadline) {
-    const std::set<std::string> ready = co_await nodes_at(cluster, index);
-    if (std::ranges::includes(ready, ids)) break;
-    co_await async_sleep(kFollowPause);
-  }
 }
 
 Result<void> check_same_kind(const DatabaseInfo& target, const PendingBase& base) {
@@ -161,17 +126,8 @@ HandlerResult post_restore(const ServedDatabase& served, const HttpRequest& requ
   if (!base) co_return fail(base);
   if (auto received = co_await base->receive(); !received) co_return fail(received);
   if (auto same = check_same_kind(*info, *base); !same) co_return fail(same);
-  const std::set<std::string> running = co_await nodes_at(served.process.cluster, 0);
-  const Result<std::uint64_t> index = co_await base->send(served.access);
-  if (!index) {
-    if (index.error().outcome == Outcome::not_applied) {
-      [[maybe_unused]] const Result<std::uint64_t> dropped =
-          co_await drop_chunks(served.access, request);
-    }
-    co_return fail(index);
-  }
-  co_await wait_for_content(served.access, *index);
-  co_await wait_for_nodes(served.process.cluster, running, *index);
+  const Result<std::uint64_t> index = co_await install_base(served, request, *base);
+  if (!index) co_return fail(index);
   co_return HttpResponse{
       .index = *index,
       .body = to_text(JsonTree{{"index", *index}, {"bytes", base->source_bytes()}})};

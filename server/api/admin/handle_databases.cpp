@@ -4,16 +4,15 @@
 #include <limits>
 
 #include "common/json/json_tree.hpp"
-#include "core/history/history_time.hpp"
 #include "core/volumes/volume_limit.hpp"
 #include "server/api/admin/admin_handlers.hpp"
+#include "server/api/admin/database_arguments.hpp"
 #include "server/api/admin/database_creation.hpp"
 #include "server/api/admin/database_viewer.hpp"
 #include "server/api/admin/grant_cleanup.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/backup/format/backup_catalog.hpp"
 #include "server/http/problem.hpp"
-#include "server/http/request_target.hpp"
 #include "server/json/request_fields.hpp"
 
 namespace quorate {
@@ -56,38 +55,10 @@ Result<std::uint64_t> positive_parameter(const HttpRequest& request, const std::
       "The query parameter " + name + " must be a number from 1 to " + std::to_string(most) + ".");
 }
 
-// Returns the name in the path, after the checks that all of these routes share.
-Result<std::string> database_in_path(const ClusterServices& services, const HttpRequest& request,
-                                     std::initializer_list<std::string_view> parameters = {}) {
-  if (auto directory = services.databases.directory(); !directory) return fail(directory);
-  if (auto known = check_query_parameters(request, parameters); !known) return fail(known);
-  std::string name = percent_decoded(request.path_arguments.front());
-  if (auto valid = check_database_name(name); !valid) return fail(valid);
-  return name;
-}
-
 // Returns 0 for null.
 Result<std::int64_t> expect_size_limit(const JsonPointer& place, JsonValue& value) {
   if (value.as<JsonValue::Null>() != nullptr) return 0;
   return expect_integer(place, value, 1, kLargestSizeLimit);
-}
-
-// As for `quorate restore --to`, a time without a fraction includes all of its second.
-Result<std::optional<BackupMoment>> expect_point_in_time(const JsonPointer& place,
-                                                         JsonValue& value) {
-  BackupMoment moment{.option = "\"at\":"};
-  if (const std::int64_t* index = value.as<std::int64_t>(); index != nullptr && *index > 0) {
-    moment.index = static_cast<Index>(*index);
-    return moment;
-  }
-  const std::string* const text = value.as<std::string>();
-  const std::optional<std::int64_t> time_us = text ? parse_history_time(*text) : std::nullopt;
-  if (!time_us) {
-    return malformed(place,
-                     "must be an index above 0, or a time such as \"2026-05-01T12:30:00Z\".");
-  }
-  moment.time_ms = *time_us / 1'000 + (text->contains('.') ? 0 : 999);
-  return moment;
 }
 
 Result<NewDatabase> decode_new_database(const ClusterServices& services,

@@ -1,0 +1,125 @@
+// POST /v1/volumes/{name}/move and /v1/volumes/{name}/restore
+#include <algorithm>
+#include <utility>
+
+#include "common/json/json_tree.hpp"
+#include "core/util/error_reason.hpp"
+#include "server/api/admin/database_arguments.hpp"
+#include "server/api/mount_list.hpp"
+#include "server/mounts/mount_requests.hpp"
+#include "server/volumes/named_volume.hpp"
+#include "server/volumes/volume_access.hpp"
+#include "server/volumes/volume_handlers.hpp"
+#include "server/volumes/volume_restore.hpp"
+
+namespace quorate {
+namespace {
+
+// Returns the value of the only field that the body may have, or nothing.
+Result<std::optional<JsonValue>> only_field(const HttpRequest& request, const JsonLimits& limits,
+                                            std::string_view name) {
+  Result<JsonValue> body =
+      read_json(request.body.empty() ? "{}" : std::string_view(request.body), limits);
+  if (!body) return fail(body);
+  const JsonPointer root;
+  const Result<JsonValue::Object*> object = expect_object(root, *body);
+  if (!object) return fail(object);
+  std::optional<JsonValue> found;
+  for (JsonMember& member : **object) {
+    if (member.name != name) return unknown_field(root, member.name, name);
+    found = std::move(member.value);
+  }
+  return found;
+}
+
+// Returns 0 if any standby will do.
+Result<MountId> decode_successor(const HttpRequest& request, const JsonLimits& limits) {
+  Result<std::optional<JsonValue>> to = only_field(request, limits, "to");
+  if (!to) return fail(to);
+  std::optional<JsonValue>& value = *to;
+  if (!value) return 0;
+  const JsonPointer root;
+  const Result<std::string> text = expect_string(root.at("to"), *value);
+  return text ? parse_mount_id(*text, "/to") : fail(text);
+}
+
+Result<std::optional<BackupMoment>> decode_restore_point(const HttpRequest& request,
+                                                         const JsonLimits& limits) {
+  Result<std::optional<JsonValue>> at = only_field(request, limits, "at");
+  if (!at) return fail(at);
+  std::optional<JsonValue>& value = *at;
+  const JsonPointer root;
+  return value ? expect_point_in_time(root.at("at"), *value)
+               : malformed(root.at("at"), "is required.");
+}
+
+std::unexpected<Error> refuse_move(const std::string& why) {
+  return fail(ErrorCode::precondition_failed, ErrorReason::volume_not_ready,
+              why + " Nothing has moved.");
+}
+
+Result<void> check_can_move(const volume::VolumeState& state, const std::vector<MountReport>& hosts,
+                            MountId successor) {
+  if (state.is_importing) return refuse_move("The volume is being imported.");
+  if (state.owner.mount == 0) return refuse_move("The volume has no owner.");
+  const MountReport* unready = nullptr;
+  for (const MountReport& host : hosts) {
+    if (host.mode != "standby" || is_silent(host) || (successor != 0 && host.id != successor))
+      continue;
+    if (host.lag_ms < kMaxSuccessorLagMs && host.problem.empty()) return {};
+    unready = &host;
+  }
+  if (unready == nullptr)
+    return refuse_move(successor == 0 ? "The volume has no standby."
+                                      : "The volume has no standby with that id.");
+  return refuse_move(
+      "The standby on " + unready->host +
+      (unready->problem.empty() ? " is still catching up." : " is not ready. " + unready->problem));
+}
+
+}  // namespace
+
+HandlerResult post_volume_move(const ClusterServices& services, const HttpRequest& request) {
+  const Result<MountId> successor = decode_successor(request, services.limits.json);
+  if (!successor) co_return fail(successor);
+  Result<std::string> name = database_in_path(services, request);
+  const auto found = co_await volume::find_named_volume(services, request, std::move(name));
+  if (!found) co_return fail(found);
+  const ServedDatabase& served = *found->served;
+  const Result<MountList> reports = co_await find_report(served, 0, found->options.deadline);
+  if (!reports) co_return fail(reports);
+  if (auto possible =
+          check_can_move(found->state, reports_of(*reports, served.access.id), *successor);
+      !possible)
+    co_return fail(possible);
+  std::vector<volume::VolumeStep> steps;
+  if (*successor != 0) steps.push_back({volume::SuccessorStep{.mount = *successor}});
+  steps.push_back({volume::MoveStep{.mount = found->state.owner.mount}});
+  volume::VolumeAccess access(served, found->options);
+  for (const volume::VolumeStep& step : steps) {
+    const Result<volume::StepOutcome> outcome = co_await access.run(step);
+    if (!outcome) co_return fail(outcome);
+    if (outcome->verdict != volume::StepOutcome::Verdict::done)
+      co_return refuse_move(
+          "The volume's hosts have just changed, or the leader runs an earlier release.");
+  }
+  co_return HttpResponse{.status = 204};
+}
+
+HandlerResult post_volume_restore(const ClusterServices& services, const HttpRequest& request) {
+  const Result<std::optional<BackupMoment>> at =
+      decode_restore_point(request, services.limits.json);
+  if (!at) co_return fail(at);
+  Result<std::string> name = database_in_path(services, request);
+  const auto found = co_await volume::find_named_volume(services, request, std::move(name));
+  if (!found) co_return fail(found);
+  const BackupMoment moment = at->value_or(BackupMoment());
+  const Result<volume::RestoredVolume> restored =
+      co_await volume::restore_to_moment(services, request, *found, moment);
+  if (!restored) co_return fail(restored);
+  co_return HttpResponse{
+      .index = restored->index,
+      .body = to_text(JsonTree{{"index", restored->index}, {"fork", restored->fork}})};
+}
+
+}  // namespace quorate
