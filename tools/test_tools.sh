@@ -298,7 +298,7 @@ install_for_group() {
       ;;
     volume)
       install_proxies
-      install_packages "${CHAOS_PACKAGES[@]}"
+      install_packages "${CHAOS_PACKAGES[@]}" chromium
       install_sqlite_builds
       install_applications
       install_prometheus

@@ -5,6 +5,7 @@ import { currentLogin, get, passwordLogin, Problem, send, setLogin, tokenLogin, 
 import { html, Loading, Note, ProblemBox, useAction } from "./ui.js";
 import { isBrowserExact } from "./values.js";
 import { Accounts } from "./accounts.js";
+import { Application } from "./application.js";
 import { Backup } from "./backup.js";
 import { addressIn, database, isValidDatabase, MAIN } from "./chosen_database.js";
 import { Databases } from "./databases.js";
@@ -17,10 +18,12 @@ import { Webhooks } from "./webhooks.js";
 
 const PAGES = [
   { path: "overview", title: "Overview", page: Overview },
-  { path: "tables", title: "Tables", page: Tables },
-  { path: "sql", title: "SQL", page: Sql },
-  { path: "history", title: "History", page: History, needs: (session) => !session.isPostgres },
-  { path: "webhooks", title: "Webhooks", page: Webhooks, needs: (session) => session.isAdmin && !session.isPostgres },
+  { path: "application", title: "Application", page: Application, needs: (session) => session.isApplication },
+  { path: "tables", title: "Tables", page: Tables, isOfRows: true },
+  { path: "sql", title: "SQL", page: Sql, isOfRows: true },
+  { path: "history", title: "History", page: History, needs: (session) => !session.isPostgres, isOfRows: true },
+  { path: "webhooks", title: "Webhooks", page: Webhooks, needs: (session) => session.isAdmin && !session.isPostgres,
+    isOfRows: true },
   { path: "users", title: "Users", page: Accounts, needs: (session) => session.isAdmin && !session.isPostgres },
   { path: "backup", title: "Backup", page: Backup, needs: (session) => !session.isPostgres },
   { path: "settings", title: "Config", page: Settings, needs: (session) => session.isAdmin && !session.isPostgres },
@@ -62,7 +65,9 @@ async function readSession() {
   // An admin of main is one of the cluster. Only an admin of the database may look at its VACUUM.
   const isDatabaseAdmin = isAdmin || (database !== MAIN && await get("/v1/vacuum").then(() => true, () => false));
   const hasUsers = !isAdmin || users.length > 0;
-  return { cluster, isPostgres, isAdmin, isDatabaseAdmin, hasUsers, login: currentLogin() };
+  const isApplication = isAdmin && database !== MAIN &&
+    await get(`/v1/databases/${database}`).then((found) => found.is_volume === true, () => false);
+  return { cluster, isPostgres, isAdmin, isDatabaseAdmin, isApplication, hasUsers, login: currentLogin() };
 }
 
 function Login({ reason, onLogin }) {
@@ -111,6 +116,9 @@ function Login({ reason, onLogin }) {
 
 function Header({ session, current, onLogout }) {
   const { login } = session;
+  // A volume's tables are no use to its user.
+  const listed = PAGES.filter(({ needs, isHidden, isOfRows }) =>
+    !isHidden && !(isOfRows && session.isApplication) && (!needs || needs(session)));
   return html`
     <header class="top">
       <a class="brand" href="#/overview">Quorate</a>
@@ -120,7 +128,7 @@ function Header({ session, current, onLogout }) {
           <span>${database}</span>
         </a>`}
       <nav aria-label="Pages">
-        ${PAGES.filter(({ needs, isHidden }) => !isHidden && (!needs || needs(session))).map(({ path, title }) => html`
+        ${listed.map(({ path, title }) => html`
           <a href=${`#/${path}`} aria-current=${path === current ? "page" : undefined}>${title}</a>`)}
       </nav>
       <div class="who">

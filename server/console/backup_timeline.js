@@ -1,4 +1,5 @@
-// The commits in the continuous backup, as `quorate db log` lists them. Any point can be compared or forked.
+// The commits in the continuous backup, as `quorate db log` lists them. Any point can be compared or forked,
+// and one of a volume restored.
 import { useRef, useState } from "./preact_hooks.js";
 import { asTableCounts, DiffDialog, FileOperation } from "./backup_diff.js";
 import { ReportNotes, ReportProgress, useReport } from "./backup_report.js";
@@ -13,7 +14,8 @@ import { formatBytes } from "./values.js";
  * @import { DiffCounts } from "./backup_diff.js"
  * @typedef {{index: number, time: string, writers: string[], bytes: number, text: string, tables?: DiffCounts[],
  *            files?: {path: string, change: string}[], is_itemized: boolean}} Commit
- * @typedef {{onCompare: (from: string, to: string) => void, onFork: false | ((at: string) => void)}} Actions
+ * @typedef {{onCompare: (from: string, to: string) => void, onFork: false | ((at: string) => void),
+ *            onRestore?: (at: string) => void}} Actions
  * @typedef {{to: string, table: string, deleted: boolean}} Search
  */
 
@@ -34,7 +36,7 @@ function Touched({ commit: { text, is_itemized, tables = [], files = [] } }) {
 }
 
 /** @param {{commit: Commit} & Actions} properties */
-function Line({ commit, onCompare, onFork }) {
+function Line({ commit, onCompare, onFork, onRestore }) {
   const at = String(commit.index);
   return html`
     <tr>
@@ -51,6 +53,9 @@ function Line({ commit, onCompare, onFork }) {
         ${onFork && html`
           <button type="button" aria-label=${`Fork at ${at}`} title="Fork the state after this commit"
                   onClick=${() => onFork(at)}>Fork…</button>`}
+        ${onRestore && html`
+          <button type="button" aria-label=${`Restore to ${at}`} title="Go back to the state after this commit"
+                  onClick=${() => onRestore(at)}>Restore…</button>`}
       </td>
     </tr>`;
 }
@@ -87,7 +92,7 @@ function Slider({ begins, point, onMove, onRelease }) {
 }
 
 /** @param {{begins?: string, onSearch: (search: Search) => void} & Actions} properties */
-function PointForm({ begins, onSearch, onCompare, onFork }) {
+function PointForm({ begins, onSearch, onCompare, onFork, onRestore }) {
   const form = useRef(null);
   const [typed, setTyped] = useState("");
   const point = typed.trim();
@@ -106,6 +111,9 @@ function PointForm({ begins, onSearch, onCompare, onFork }) {
                  onInput=${(/** @type {{target: HTMLInputElement}} */ event) => setTyped(event.target.value)} /></label>
         <button type="button" disabled=${!point} onClick=${() => onCompare(point, "")}>Compare with now</button>
         ${onFork && html`<button type="button" disabled=${!point} onClick=${() => onFork(point)}>Fork…</button>`}
+        ${onRestore && html`
+          <button type="button" aria-label="Restore to this point" disabled=${!point}
+                  onClick=${() => onRestore(point)}>Restore…</button>`}
         <label class="apart">Table<input name="table" placeholder="all" autocomplete="off" autocapitalize="none" /></label>
         <label class="flag"><input type="checkbox" name="deleted" onChange=${submit} /> Only deletions</label>
         <button type="submit" class="is-main">List commits</button>
@@ -113,8 +121,8 @@ function PointForm({ begins, onSearch, onCompare, onFork }) {
     </form>`;
 }
 
-/** @param {{isAdmin: boolean}} properties */
-export function BackupTimeline({ isAdmin }) {
+/** @param {{isAdmin: boolean, onRestore?: (at: string) => void}} properties */
+export function BackupTimeline({ isAdmin, onRestore }) {
   // The query of each page up to the one that is shown. One commit more than a page tells where the next begins.
   const limit = PAGE_COMMITS + 1;
   const [pages, setPages] = useState([{ limit }]);
@@ -126,7 +134,9 @@ export function BackupTimeline({ isAdmin }) {
   const commits = report?.all("commit").reverse() ?? [];
   const older = commits[PAGE_COMMITS];
   /** @type {Actions} */
-  const actions = { onCompare: (from, to) => setDialog({ from, to }), onFork: isAdmin && ((at) => setDialog({ at })) };
+  const actions = {
+    onCompare: (from, to) => setDialog({ from, to }), onFork: isAdmin && ((at) => setDialog({ at })), onRestore,
+  };
   const close = () => setDialog(null);
   if (problem?.code === "precondition_failed" && !begins.current) return html`
     <${Note}>This server has no continuous backup, which could show, compare and fork every earlier state.${" "}

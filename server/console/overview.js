@@ -169,6 +169,7 @@ export function Overview({ session }) {
     ${!cluster.leader && html`<${Note}>No leader is elected. Writes wait until there is one.<//>`}
     ${cluster.leader && !can_commit.ok && html`<${Note}>The cluster cannot commit. ${can_commit.detail}<//>`}
     ${cluster.leader && !can_read.ok && html`<${Note}>This server is not ready for reads. ${can_read.detail}<//>`}
+    ${canChange && html`<${Volumes} />`}
     <dl class="card facts">
       <${Fact} name="Nodes running">${running} of ${cluster.nodes.length}<//>
       <${Fact} name="Leader">${cluster.leader ?? "none"}<//>
@@ -198,7 +199,7 @@ export function Overview({ session }) {
       <p class="quiet">PostgreSQL replicates itself. Manage its servers, users and backups with its own tools.</p>`}
     ${!session.isAdmin && html`<p class="quiet">You can see the nodes. Only an admin can change them.</p>`}
     ${report && html`<${VerifyReport} report=${report} />`}
-    ${canChange && html`<${Volumes} /><${Mounts} />`}
+    ${canChange && html`<${Mounts} />`}
     ${change && html`
       <${ChangeDialog} change=${change} cluster=${cluster} onReport=${setReport} onClose=${() => setChange(null)} />`}`;
 }

@@ -1,14 +1,12 @@
-// The volumes with their owners, standbys, lag and size, from GET /v1/volumes.
+// The applications on all volumes, from GET /v1/volumes.
+import { useState } from "./preact_hooks.js";
+import { addressIn } from "./chosen_database.js";
 import { timeText, useLeaderList } from "./leader_list.js";
 import { html } from "./ui.js";
-import { formatBytes } from "./values.js";
+import { MoveDialog } from "./volume_dialogs.js";
+import { addressOf, canMove, Remarks, sizeText, VolumeState } from "./volume_state.js";
 
-/**
- * @typedef {{ id: string, host: string, directory: string, lag_ms: number, is_silent: boolean }} Host
- * @typedef {{ name: string, id: string, error?: string, files: number, bytes: number, max_bytes: number | null,
- *             is_importing: boolean, is_move_requested: boolean, owner: Host | null, standbys: Host[],
- *             health: { ok: boolean, reason?: string, detail?: string }, warnings: string[] }} Volume
- */
+/** @import { Host, Volume } from "./volume_state.js" */
 
 /** @param {{ hosts: Host[] }} props */
 function Hosts({ hosts }) {
@@ -19,44 +17,37 @@ function Hosts({ hosts }) {
     </div>`);
 }
 
-/** @param {Volume} volume */
-function stateOf(volume) {
-  if (volume.owner?.is_silent) return { text: "owner is silent", tone: "is-bad" };
-  if (!volume.health.ok) return { text: (volume.health.reason ?? "").replace("_", " "), tone: "is-bad" };
-  if (!volume.owner) return { text: "no owner", tone: "" };
-  if (volume.is_importing) return { text: "importing", tone: "is-good" };
-  return { text: volume.is_move_requested ? "moving" : "running", tone: "is-good" };
-}
-
-/** @param {{ volume: Volume }} props */
-function VolumeRow({ volume }) {
-  if (volume.error) return html`<tr><th scope="row">${volume.name}</th><td colspan="5">${volume.error}</td></tr>`;
-  const { text, tone } = stateOf(volume);
-  const limit = volume.max_bytes === null ? "" : ` of ${formatBytes(volume.max_bytes)}`;
+/** @param {{ volume: Volume, onMove: () => void }} props */
+function VolumeRow({ volume, onMove }) {
+  const name = html`<th scope="row"><a href=${addressIn(volume.name, "application")}>${volume.name}</a></th>`;
+  if (volume.error) return html`<tr>${name}<td colspan="7">${volume.error}</td></tr>`;
   return html`
     <tr>
-      <th scope="row">${volume.name}</th>
-      <td class=${`state ${tone}`}>${text}</td>
+      ${name}
+      <td><${VolumeState} volume=${volume} /></td>
       <td><${Hosts} hosts=${volume.owner ? [volume.owner] : []} /></td>
       <td><${Hosts} hosts=${volume.standbys} /></td>
       <td class="is-number">${volume.files.toLocaleString("en")}</td>
-      <td class="is-number">${formatBytes(volume.bytes)}${limit}</td>
+      <td class="is-number">${sizeText(volume)}</td>
+      <td>${addressOf(volume)}</td>
+      <td class="edit">
+        ${canMove(volume) && html`<button type="button" aria-label=${`Move ${volume.name}`} onClick=${onMove}>Move…</button>`}
+      </td>
     </tr>`;
 }
 
-/** @param {Volume} volume */
-function remarksOn({ error, health, warnings }) {
-  if (error) return [];
-  return health.detail ? [health.detail, ...warnings] : warnings;
-}
+/** @type {(volume: Volume) => number} */
+const isUnused = ({ error, owner, standbys }) => Number(!error && !owner && standbys.length === 0);
 
 export function Volumes() {
   const { list, isStale } = useLeaderList("/v1/volumes");
+  const [movingId, setMovingId] = useState(null);
   /** @type {Volume[]} */
-  const volumes = list?.volumes ?? [];
+  const volumes = [...list?.volumes ?? []].sort((left, right) => isUnused(left) - isUnused(right));
   if (volumes.length === 0) return null;
+  const moving = volumes.find(({ id, error }) => id === movingId && !error);
   return html`
-    <h2>Volumes</h2>
+    <h2>Applications</h2>
     ${isStale && html`<p class="quiet" role="status">The leader does not respond, so this list is out of date.</p>`}
     <div class="scroll mounts" role="region" aria-label="Volumes" tabindex="0">
       <table>
@@ -64,12 +55,18 @@ export function Volumes() {
           <tr>
             ${["Volume", "State", "Owner", "Standbys"].map((title) => html`<th scope="col">${title}</th>`)}
             ${["Files", "Size"].map((title) => html`<th scope="col" class="is-number">${title}</th>`)}
+            <th scope="col">Address</th><th scope="col"><span class="hidden">Actions</span></th>
           </tr>
         </thead>
-        <tbody>${volumes.map((volume) => html`<${VolumeRow} key=${volume.id} volume=${volume} />`)}</tbody>
+        <tbody>
+          ${volumes.map((volume) => html`
+            <${VolumeRow} key=${volume.id} volume=${volume} onMove=${() => setMovingId(volume.id)} />`)}
+        </tbody>
       </table>
     </div>
-    ${volumes.flatMap((volume) => remarksOn(volume).map((remark) => html`<p class="quiet">${volume.name}: ${remark}</p>`))}
+    ${volumes.map((volume) => html`<${Remarks} key=${volume.id} volume=${volume} prefix=${`${volume.name}: `} />`)}
     ${list.next && html`
-      <p class="quiet">These are the first ${volumes.length}. <code>quorate volume list</code> lists all.</p>`}`;
+      <p class="quiet">These are the first ${volumes.length}. <code>quorate volume list</code> lists all.</p>`}
+    <h2>Cluster</h2>
+    ${moving && html`<${MoveDialog} volume=${moving} onClose=${() => setMovingId(null)} />`}`;
 }

@@ -1,0 +1,87 @@
+// The application on the chosen volume: its state, hosts, last exits, files and timeline.
+import { useState } from "./preact_hooks.js";
+import { BackupTimeline } from "./backup_timeline.js";
+import { Time } from "./changes.js";
+import { database } from "./chosen_database.js";
+import { Done } from "./databases.js";
+import { timeText, useLeaderList } from "./leader_list.js";
+import { html, Loading } from "./ui.js";
+import { MoveDialog, RestoreDialog } from "./volume_dialogs.js";
+import { VolumeFiles } from "./volume_files.js";
+import { addressOf, canMove, Remarks, sizeText, VolumeState } from "./volume_state.js";
+
+/**
+ * @import { Outcome } from "./databases.js"
+ * @import { Host, Volume } from "./volume_state.js"
+ */
+
+/** @param {{label: string, titles: string[], rows: unknown[][]}} properties */
+const Listing = ({ label, titles, rows }) => html`
+  <div class="scroll mounts" role="region" aria-label=${label} tabindex="0">
+    <table>
+      <thead><tr>${titles.map((title) => html`<th scope="col">${title}</th>`)}</tr></thead>
+      <tbody>${rows.map((cells) => html`<tr>${cells.map((cell) => html`<td>${cell}</td>`)}</tr>`)}</tbody>
+    </table>
+  </div>`;
+
+/** @type {(host: Host, isOwner: boolean) => unknown[]} */
+function cellsOf({ host, directory, lag_ms, is_silent, problem }, isOwner) {
+  const standby = problem ? "standby, not ready" : "standby";
+  return [host, isOwner ? "owner" : standby, directory, is_silent ? "silent" : timeText(lag_ms)];
+}
+
+/** @param {{volume: Volume}} properties */
+function Status({ volume }) {
+  const { owner, standbys, exits = [] } = volume;
+  const hosts = [...owner ? [cellsOf(owner, true)] : [], ...standbys.map((host) => cellsOf(host, false))];
+  const facts = Object.entries({
+    State: html`<${VolumeState} volume=${volume} />`,
+    Address: addressOf(volume) ?? "none",
+    Owner: owner?.host ?? "none",
+    Files: volume.files.toLocaleString("en"),
+    Size: sizeText(volume),
+  });
+  return html`
+    <dl class="card facts">${facts.map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
+    <${Remarks} volume=${volume} />
+    <h2>Hosts</h2>
+    ${hosts.length > 0
+      ? html`<${Listing} label="Hosts" titles=${["Host", "Role", "Directory", "Lag"]} rows=${hosts} />`
+      : html`<p class="quiet">No machine runs it. <code>quorate run ${database} DIR</code> makes one its host.</p>`}
+    <h2>Last exits</h2>
+    ${exits.length > 0 ? html`
+      <${Listing} label="Last exits" titles=${["When", "Host", "Code", "Cause"]} rows=${exits.map((exit) =>
+        [html`<${Time} time=${exit.time} />`, exit.host, exit.exit_code, exit.cause])} />`
+      : html`<p class="quiet">Its hosts have seen none since they started.</p>`}`;
+}
+
+/** @param {{address: {options: URLSearchParams}}} properties */
+export function Application({ address }) {
+  const { list: volume, isStale } = useLeaderList("/v1/volume");
+  const [dialog, setDialog] = useState(null);
+  const [restores, setRestores] = useState([]);
+  const path = address.options.get("path") ?? "";
+  const onClose = () => setDialog(null);
+  const onDone = (/** @type {Outcome} */ outcome) => {
+    setRestores([...restores, outcome]);
+    scrollTo(0, 0);
+  };
+  return html`
+    <div class="table-head">
+      <h1>${database}</h1>
+      <div class="actions">
+        <button type="button" disabled=${!volume || !canMove(volume)} onClick=${() => setDialog({})}>Move…</button>
+        <button type="button" onClick=${() => setDialog({ at: "" })}>Restore…</button>
+      </div>
+    </div>
+    ${restores.length > 0 && html`<${Done} ...${restores.at(-1)} />`}
+    ${isStale && html`<p class="quiet" role="status">The leader does not respond, so this state is out of date.</p>`}
+    ${volume ? html`<${Status} volume=${volume} />` : html`<${Loading} what="its state" />`}
+    <h2>Files</h2>
+    <${VolumeFiles} key=${path} name=${database} path=${path} round=${restores.length} />
+    <h2>Timeline</h2>
+    <${BackupTimeline} key=${restores.length} isAdmin onRestore=${(/** @type {string} */ at) => setDialog({ at })} />
+    ${dialog && ("at" in dialog
+      ? html`<${RestoreDialog} name=${database} point=${dialog.at} onDone=${onDone} onClose=${onClose} />`
+      : html`<${MoveDialog} volume=${volume} onClose=${onClose} />`)}`;
+}

@@ -1,0 +1,47 @@
+// Moves a volume to another host, or takes it back to a point of the backup.
+import { request } from "./api.js";
+import { FormDialog, html } from "./ui.js";
+
+/**
+ * @import { Outcome } from "./databases.js"
+ * @import { Volume } from "./volume_state.js"
+ */
+
+/** @param {{volume: Volume, onClose: () => void}} properties */
+export function MoveDialog({ volume: { name, owner, standbys }, onClose }) {
+  /** @type {(signal: AbortSignal, fields: FormData) => Promise<void>} */
+  const move = (signal, fields) =>
+    request("POST", `/v1/volumes/${name}/move`, { json: { to: fields.get("to") || undefined }, signal, headers: {} });
+  return html`
+    <${FormDialog} title=${`Move ${name}?`} action="Move" onSubmit=${move} onClose=${onClose}>
+      <p>The application stops on ${owner?.host ?? "its owner"}, and starts on the standby. Its clients wait meanwhile.</p>
+      <label>Standby
+        <select name="to">
+          <option value="">any</option>
+          ${standbys.filter((host) => !host.is_silent).map(({ id, host, directory }) => html`
+            <option key=${id} value=${id}>${host}:${directory}</option>`)}
+        </select>
+      </label>
+    <//>`;
+}
+
+/** @param {{name: string, point: string, onDone: (outcome: Outcome) => void, onClose: () => void}} properties */
+export function RestoreDialog({ name, point, onDone, onClose }) {
+  /** @type {(signal: AbortSignal, fields: FormData) => Promise<void>} */
+  const restore = async (signal, fields) => {
+    const at = String(fields.get("at")).trim();
+    const json = { at: /^\d+$/.test(at) ? Number(at) : at };
+    const { fork } = await request("POST", `/v1/volumes/${name}/restore`, { json, signal, headers: {} });
+    onDone({ message: `Restored ${name} to ${at}. Its former files are in ${fork}.`, name: fork, is_volume: true });
+  };
+  return html`
+    <${FormDialog} title=${`Restore ${name}?`} action="Restore" isDangerous phrase=${name} onSubmit=${restore}
+                   onClose=${onClose}>
+      <label>To this time or index
+        <input name="at" required defaultValue=${point} placeholder="2026-05-01T12:30:00Z" autocomplete="off"
+               spellcheck=${false} /></label>
+      <p>The application restarts with all files as they were then, right after that commit. The present files are kept
+        as a fork.</p>
+      <p>Once it has begun, the restore goes on even if you leave this page.</p>
+    <//>`;
+}
