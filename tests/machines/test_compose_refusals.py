@@ -90,7 +90,7 @@ def test_it_refuses_a_volume_that_another_container_has(machine):
 
 @pytest.mark.parametrize(("service", "edited", "words"), [
     ("{volumes: [/cache]}", "{volumes: [kept:/cache]}", "Copy its files to the named volume"),
-    ("{volumes: [kept:/cache]}", "{volumes: [kept:/cache], profiles: [rare]}", "COMPOSE_PROFILES"),
+    ("{volumes: [kept:/cache]}", "{volumes: []}", "Mount it in the definition again"),
 ])
 def test_it_refuses_to_leave_a_containers_files_behind(machine, service, edited, words):
     def define(text):
@@ -130,6 +130,14 @@ def test_an_import_that_was_interrupted_continues(lab, machine):
     assert "newer" in show(lab)
     assert "runs with these options already" in machine.run(RUN)
     assert "denied" in machine.run(f"runuser -u nobody -- cat {DIRECTORY}/.volumes/data/newer", status=1)
+
+
+def test_a_service_of_an_inactive_profile_gets_a_replicated_volume(machine):
+    machine.put(f"{DIRECTORY}/compose.override.yaml", "volumes: {dumps: }\n"
+                f"services: {{tool: {{image: {IMAGE}, profiles: [rare], volumes: [dumps:/data]}}}}")
+    machine.wait_for("docker volume inspect wiki_dumps")
+    compose(machine, "run --rm tool touch /data/dump")
+    machine.run(f"quorate volume ls wiki .volumes/dumps/dump; rm {DIRECTORY}/compose.override.yaml")
 
 
 def test_a_paused_service_fails_the_status(machine):

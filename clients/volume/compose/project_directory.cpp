@@ -46,6 +46,12 @@ ServiceDefinition service_definition_in(const JsonTree& json) {
   return service;
 }
 
+bool has_profiles(const JsonTree& definition) {
+  return std::ranges::any_of(json_field(definition, "services"), [](const JsonTree& service) {
+    return !json_field(service, "profiles").empty();
+  });
+}
+
 bool is_kept_by_docker(const JsonTree& volume) {
   const std::string driver = json_text(volume, "driver");
   return json_field(volume, "external") != true && (driver.empty() || driver == "local") &&
@@ -85,20 +91,29 @@ Result<std::string> ProjectDirectory::run(std::vector<std::string> words,
                              .is_unwanted = is_unwanted_});
 }
 
+Result<JsonTree> ProjectDirectory::resolve(std::vector<std::string> words) const {
+  words.insert(words.end(), {"config", "--format", "json"});
+  const Result<std::string> printed = run(docker_command(std::move(words)));
+  if (!printed) return fail(printed);
+  return JsonTree::parse(*printed, nullptr, false);
+}
+
 Result<ProjectDefinition> ProjectDirectory::load_definition() const {
   if (auto found = run({"sh", "-c", kFindDefinition}); !found) return fail(found);
-  const Result<std::string> printed =
-      run(docker_command({"compose", "config", "--format", "json"}));
-  if (!printed) return fail(printed);
+  // A service of an inactive profile may be run at any time, and needs its volumes too. Compose may
+  // fail to resolve it, and then cannot run it either.
+  const Result<JsonTree> all = resolve({"compose", "--profile", "*"});
+  Result<JsonTree> active = all && !has_profiles(*all) ? all : resolve({"compose"});
+  if (!active) return fail(active);
   ProjectDefinition project;
-  project.whole = JsonTree::parse(*printed, nullptr, false);
+  project.whole = std::move(*active);
   project.name = json_text(project.whole, "name");
   for (const auto& [name, service] : json_field(project.whole, "services").items())
     project.services[name] = service_definition_in(service);
   if (project.name.empty() || project.services.empty())
     return fail(ErrorCode::io_error,
                 "`docker compose config` shows no service in " + path_.string() + ".");
-  for (const auto& [key, volume] : json_field(project.whole, "volumes").items()) {
+  for (const auto& [key, volume] : json_field(all ? *all : project.whole, "volumes").items()) {
     if (!is_kept_by_docker(volume)) continue;
     // It becomes the name of a directory.
     if (key.contains('/') || key == "." || key == ".." || json_text(volume, "name").empty())

@@ -63,6 +63,8 @@ class ProjectDirectory {
 
  private:
   Result<std::string> run(std::vector<std::string> words, const std::string& input = {}) const;
+  // Appends `config` to the words.
+  Result<JsonTree> resolve(std::vector<std::string> words) const;
 
   const std::filesystem::path path_;
   const std::function<bool()> is_unwanted_;

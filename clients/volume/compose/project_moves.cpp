@@ -67,7 +67,7 @@ Result<void> check_no_anonymous_volumes(const ProjectDefinition& project) {
   return {};
 }
 
-// The definition may have changed since a container was created, or leave its service out.
+// The definition may have changed since a container was created.
 Result<void> check_no_data_is_left(const ProjectDefinition& project,
                                    const std::vector<Container>& containers,
                                    const std::filesystem::path& directory,
@@ -92,7 +92,7 @@ Result<void> check_no_data_is_left(const ProjectDefinition& project,
           [&](const JsonTree& defined) { return json_text(defined, "name") == mount.volume; });
       if (volume->kind == DockerVolume::Kind::ordinary && volume->project == project.name &&
           !is_external)
-        return refuse("Put its profile into COMPOSE_PROFILES in .env, or remove the container.");
+        return refuse("Mount it in the definition again, or remove the container.");
     }
   }
   return {};
