@@ -119,6 +119,12 @@ Result<std::string> run_program(const ProgramCall& call) {
   return end_of_capture(output, kMaxOutputBytes);
 }
 
+Result<std::string> run_systemctl(std::vector<std::string> words) {
+  words.insert(words.begin(), "systemctl");
+  // systemd has its own limits for a start and a stop.
+  return run_program({.words = std::move(words), .time = std::chrono::hours(2)});
+}
+
 Result<void> start_own_helper(std::vector<std::string> words, const std::vector<int>& descriptors) {
   const ExecArguments arguments(std::move(words));
   const pid_t process = ::fork();

@@ -28,6 +28,8 @@ struct ProgramCall {
 // Blocks, and returns the output. The program dies with this process. Error: io_error, unless it
 // has exited with 0. The message is the end of what it has written to standard error, if anything.
 Result<std::string> run_program(const ProgramCall& call);
+// The same for `systemctl` with these arguments.
+Result<std::string> run_systemctl(std::vector<std::string> words);
 
 // Starts this binary under another name. It gets these descriptors from 3 on, and no others.
 Result<void> start_own_helper(std::vector<std::string> words, const std::vector<int>& descriptors);

@@ -129,8 +129,7 @@ void ProjectRun::supervise(const DockerNews& news) {
   is_unsettled_ = project.is_unsettled;
   if (health_ && project.state == RunState::running) {
     const HealthRecord checks = health_->record();
-    if (!checks.has_passed()) project.state = RunState::starting;
-    if (checks.is_in_doubt()) project.state = RunState::unhealthy;
+    project.state = checks.state();
     if (project.state != RunState::running) project.problem = health_->failure();
     if (checks.is_unhealthy())
       std::ranges::copy_if(
@@ -169,9 +168,7 @@ RunState ProjectRun::state_without_docker() const {
     return each.is_service() && each.is_running && !has_processes({each.id});
   };
   if (std::ranges::any_of(containers_, has_ended)) return RunState::exited;
-  if (judged_state_ == RunState::running && health_ && health_->record().is_in_doubt())
-    return RunState::unhealthy;
-  return judged_state_;
+  return judged_state_ == RunState::running && health_ ? health_->record().state() : judged_state_;
 }
 
 // The containers that it knows stay fenced. So without a successor, they continue.

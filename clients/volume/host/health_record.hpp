@@ -6,6 +6,8 @@
 #include <chrono>
 #include <cstdint>
 
+#include "core/cluster/application_report.hpp"
+
 namespace quorate::volume {
 
 class HealthRecord {
@@ -39,6 +41,12 @@ class HealthRecord {
   bool is_in_doubt() const { return has_passed_ && failing_for_ >= kDoubtTime; }
   bool is_unhealthy() const {
     return failing_for_ >= (has_passed_ ? kMaxFailingTime : kMaxStartTime);
+  }
+  // That of an application which runs.
+  ApplicationReport::State state() const {
+    using State = ApplicationReport::State;
+    if (!has_passed_) return State::starting;
+    return is_in_doubt() ? State::unhealthy : State::running;
   }
 
  private:

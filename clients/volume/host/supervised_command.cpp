@@ -95,11 +95,7 @@ void SupervisedCommand::report_running() {
   ApplicationReport report{.state = State::running,
                            .exit_code = failures_.last_exit_code(),
                            .failures = failures_.count()};
-  if (health_) {
-    const HealthRecord record = health_->record();
-    if (!record.has_passed()) report.state = State::starting;
-    if (record.is_in_doubt()) report.state = State::unhealthy;
-  }
+  if (health_) report.state = health_->record().state();
   report_ = report;
 }
 

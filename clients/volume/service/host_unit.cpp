@@ -17,12 +17,6 @@ constexpr std::chrono::milliseconds kFirstReportPause{200};
 // For the last commit, after the application has ended.
 constexpr std::chrono::seconds kLastCommitTime{90};
 
-Result<std::string> systemctl(std::vector<std::string> words) {
-  words.insert(words.begin(), "systemctl");
-  // systemd has its own limits for a stop.
-  return child::run_program({.words = std::move(words), .time = std::chrono::hours(2)});
-}
-
 // `doubled` has the characters that systemd would expand there. See systemd.syntax(7).
 std::string unit_text(std::string_view text, std::string_view doubled) {
   std::string escaped;
@@ -108,8 +102,8 @@ std::optional<std::filesystem::path> HostUnit::installed_directory() const {
 bool HostUnit::runs_with(const UnitSettings& settings) const {
   std::ifstream file(drop_in());
   return std::string(std::istreambuf_iterator<char>(file), {}) == drop_in_text(settings) &&
-         systemctl({"is-active", "--quiet", name()}) &&
-         systemctl({"is-enabled", "--quiet", name()});
+         child::run_systemctl({"is-active", "--quiet", name()}) &&
+         child::run_systemctl({"is-enabled", "--quiet", name()});
 }
 
 // The drop-in comes first, so that an interrupted call can be repeated.
@@ -117,16 +111,18 @@ Result<std::string> HostUnit::install(const UnitSettings& settings,
                                       const ClientOptions& login) const {
   if (auto put = put_unit_file(drop_in(), ".new", drop_in_text(settings)); !put) return fail(put);
   if (auto put = put_unit_file(login_file(), ".key", login_text(login)); !put) return fail(put);
-  if (auto enabled = systemctl({"enable", "--quiet", name()}); !enabled) return enabled;
+  if (auto enabled = child::run_systemctl({"enable", "--quiet", name()}); !enabled) return enabled;
   if (auto stopped = stop(); !stopped) return fail(stopped);
   // A standby without a command is never ready.
-  if (auto started = systemctl({"start", "--no-block", name()}); !started) return started;
+  if (auto started = child::run_systemctl({"start", "--no-block", name()}); !started)
+    return started;
   return await_report();
 }
 
 Result<std::string> HostUnit::await_report() const {
   const auto property = [this](const char* which) {
-    const std::string line = systemctl({"show", "--value", "-p", which, name()}).value_or("");
+    const std::string line =
+        child::run_systemctl({"show", "--value", "-p", which, name()}).value_or("");
     return line.substr(0, line.find('\n'));
   };
   std::string report;
@@ -142,18 +138,19 @@ Result<std::string> HostUnit::await_report() const {
 }
 
 Result<void> HostUnit::stop() const {
-  if (auto stopped = systemctl({"stop", name()}); !stopped) return fail(stopped);
+  if (auto stopped = child::run_systemctl({"stop", name()}); !stopped) return fail(stopped);
   return {};
 }
 
 Result<void> HostUnit::remove() const {
-  if (auto disabled = systemctl({"disable", "--quiet", name()}); !disabled) return fail(disabled);
+  if (auto disabled = child::run_systemctl({"disable", "--quiet", name()}); !disabled)
+    return fail(disabled);
   for (const std::filesystem::path& file : {login_file(), drop_in()}) {
     if (::unlink(file.c_str()) != 0 && errno != ENOENT) return file_error("remove", file);
   }
   // It stays if it has other drop-ins.
   ::rmdir(drop_in().parent_path().c_str());
-  if (auto reloaded = systemctl({"daemon-reload"}); !reloaded) return fail(reloaded);
+  if (auto reloaded = child::run_systemctl({"daemon-reload"}); !reloaded) return fail(reloaded);
   return {};
 }
 
