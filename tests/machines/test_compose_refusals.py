@@ -1,5 +1,7 @@
 """What `--compose`, `--floating-ip` and `--service` refuse on one machine. Each refusal changes nothing."""
 
+import signal
+
 import pytest
 
 from tests.harness.waiting import PATIENCE_S
@@ -122,7 +124,7 @@ def test_an_import_deletes_nothing_if_a_container_has_run_meanwhile(machine):
 
 
 def test_an_import_that_was_interrupted_continues(lab, machine):
-    run_with_copy_followed_by(machine, "kill -KILL $PPID", 137)
+    run_with_copy_followed_by(machine, "kill -KILL $PPID", -signal.SIGKILL)
     machine.run(f"mkdir -p '{DIRECTORY}/.volumes/data (incomplete)'; cp -a {VOLUME} {DIRECTORY}/.volumes/data")
     machine.run(f"echo newer >{VOLUME}/newer")
     check_refused(machine, RUN, "differs from the Docker volume")
@@ -160,7 +162,7 @@ def test_a_docker_that_hangs_hides_no_stopped_service(machine):
 def test_a_project_of_another_name_gets_no_ordinary_volume(machine):
     compose(machine, "-p other run --detach --name stray --no-deps web", status=None)
     machine.wait_for("journalctl -u quorate-run@wiki | grep 'other_data of the service web is not replicated'")
-    machine.run('[ -z "$(docker ps -q -f name=stray)" ]; docker rm stray')
+    machine.wait_for("docker rm stray")
     machine.wait_for("quorate status")
 
 

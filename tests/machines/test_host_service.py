@@ -49,6 +49,23 @@ tail -n 1 /run/quorate/root-login.key >token; systemctl restart quorate""")
     first.run("quorate db create other; grep -F 'root (m1)' /var/log/quorate/audit.log")
 
 
+def test_a_service_is_never_set_up_from_a_server_at_the_default_url(machines):
+    """In a network of its own, a stand-in has the default port, and the node seems to have another."""
+    machines[0].put("/root/stand-in/v1/databases", '{"databases": []}')
+    machines[0].put("/root/try", """set -e
+ip link set lo up
+cp -p /run/quorate/root-login.key other-login; sed -i s/:8080/:8443/ other-login
+mount --bind other-login /run/quorate/root-login.key
+python3 -m http.server --directory stand-in --bind 127.0.0.1 8080 >/dev/null 2>requests &
+trap "kill $!" EXIT
+until quorate db list; do sleep 0.1; done
+before=$(grep -c GET requests)
+SUDO_USER=ada timeout 3 quorate run stray /srv/stray --service 2>&1 || true
+[ "$(grep -c GET requests)" = "$before" ]
+""")
+    assert "127.0.0.1:8443" in machines[0].run("timeout 60 unshare --net --mount sh try")
+
+
 def test_a_command_runs_as_a_service_at_a_floating_address(machines):
     first, second, client = machines
     for machine in first, second:
