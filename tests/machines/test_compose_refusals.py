@@ -166,6 +166,15 @@ def test_a_project_of_another_name_gets_no_ordinary_volume(machine):
     machine.wait_for("quorate status")
 
 
+def test_a_failed_migration_is_retried_ever_later_and_then_followed_by_the_rest(machine):
+    machine.put(f"{DIRECTORY}/compose.override.yaml",
+                "services: {migrate: {command: test -e /state/mended}, web: {environment: [NEW=1]}}")
+    compose(machine, "up -d", status=1)
+    machine.wait_for("! quorate status >status && grep '3 times in a row.*migrate' status")
+    machine.run(f"touch {DIRECTORY}/state/mended")
+    machine.wait_for("curl -fsS http://10.0.0.50/cgi-bin/show")
+
+
 def test_a_failed_health_check_restarts_the_project_and_anonymous_volumes_may_be_accepted(machine):
     machine.put(f"{DIRECTORY}/compose.override.yaml", "services: {tunnel: {volumes: [/cache]}}")
     machine.run(f"{RUN} --discard-anonymous-volumes --health http://127.0.0.1/cgi-bin/show")

@@ -147,11 +147,14 @@ void ProjectRun::supervise(const DockerNews& news) {
     retry_at_ = {};
     if (project.state != RunState::running) sound_since_ = now;
     // A user who stops a service takes the matter in hand.
-    if (project.state == RunState::exited || now - sound_since_ >= FailureStreak::kLongestPause)
+    const bool was_tended = std::exchange(is_tended_by_user_, project.is_tended_by_user);
+    if ((is_tended_by_user_ && !was_tended) || now - sound_since_ >= FailureStreak::kLongestPause)
       status_.failures = {};
     report(project.state, project.problem.empty() ? remark : project.problem);
   } else if (phase_ == Phase::running) {
-    note_failure(Phase::failing, project.problem, project.exit_code);
+    // Only Compose starts the services that wait for the failed one.
+    note_failure(project.has_unstarted ? Phase::down : Phase::failing, project.problem,
+                 project.exit_code);
   } else if (may_retry()) {
     begin(Phase::restarting, [failed = project.failed](const ProjectDirectory&) -> Result<void> {
       for (const Container& each : failed) {

@@ -82,6 +82,7 @@ class ProjectRun {
   std::optional<std::uint64_t> changes_;
   std::uint64_t interruptions_ = 0;
   bool is_unsettled_ = false;
+  bool is_tended_by_user_ = false;
   // The fault is in the volume's files, so another host would fare no better.
   bool has_bad_files_ = false;
   bool is_leaving_ = false;

@@ -40,6 +40,7 @@ ProjectState ServiceStates::judge(const ProjectRecord& record,
     if (!each.is_running && !run.seen_exited_at) run.seen_exited_at = now;
     if (each.is_paused) {
       note_state(project, ServiceState::exited, each.service, "has been paused.");
+      project.is_tended_by_user = true;
     } else if (each.is_running) {
       judge_running(each, run, std::min(time, kMaxJudgedTime), project);
     } else if (now < *run.seen_exited_at + kStopEventTime) {
@@ -51,8 +52,9 @@ ProjectState ServiceStates::judge(const ProjectRecord& record,
   }
   runs_ = std::move(runs);
   for (const auto& [name, service] : record.services) {
-    if (!services.contains(name) && !finished_services_.contains(name))
-      note_state(project, ServiceState::exited, name, "has no container.");
+    if (services.contains(name) || finished_services_.contains(name)) continue;
+    note_state(project, ServiceState::exited, name, "has no container.");
+    project.is_tended_by_user = true;
   }
   if (!is_any_running && project.state == ServiceState::running && !project.is_unsettled) {
     project.state = ServiceState::exited;
@@ -85,6 +87,7 @@ void ServiceStates::judge_ended(const Container& container, bool is_stopped,
                                 ProjectState& project) {
   const std::string& service = container.service;
   if (is_stopped || !container.has_started) {
+    (is_stopped ? project.is_tended_by_user : project.has_unstarted) = true;
     return note_state(project, ServiceState::exited, service,
                       is_stopped ? "has been stopped." : "has not been started.");
   }
@@ -94,8 +97,10 @@ void ServiceStates::judge_ended(const Container& container, bool is_stopped,
     return;
   }
   finished_services_.erase(service);
-  note_state(project, ServiceState::exited, service,
-             "has exited with " + std::to_string(container.exit_code) + ".");
+  project.state = ServiceState::exited;
+  // It explains more than a service that is stopped, or waits for this one.
+  project.problem =
+      "The service " + service + " has exited with " + std::to_string(container.exit_code) + ".";
   project.exit_code = static_cast<std::uint8_t>(container.exit_code);
   if (restarts_all_ || !policy.empty()) project.failed.push_back(container);
 }

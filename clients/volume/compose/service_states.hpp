@@ -22,6 +22,10 @@ struct ProjectState {
   std::uint8_t exit_code = 0;
   // Those that the host should start again.
   std::vector<Container> failed = {};
+  // A user has stopped, paused or removed a service.
+  bool is_tended_by_user = false;
+  // A service has never run. It may be waiting for one that has failed.
+  bool has_unstarted = false;
   // The verdict may change without an event of Docker.
   bool is_unsettled = false;
 };

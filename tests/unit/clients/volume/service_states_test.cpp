@@ -65,6 +65,15 @@ TEST_CASE("a service's policy and exit code decide whether it has failed, and is
   }
 }
 
+TEST_CASE("a service that has failed is named before one that waits for it") {
+  Container waiting = container_of("web");
+  waiting.is_running = waiting.has_started = false;
+  const ProjectState judged = JudgedProject(true).after(1, {waiting, exited_with(1, "")});
+  CHECK(judged.problem == "The service job has exited with 1.");
+  CHECK(judged.has_unstarted);
+  CHECK(!judged.is_tended_by_user);
+}
+
 TEST_CASE("a service that a user stops is down but stays so, also if its exit is told first") {
   JudgedProject project(true);
   const std::vector containers{container_of("web"), exited_with(143, "always")};
