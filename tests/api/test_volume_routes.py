@@ -41,7 +41,8 @@ def last_index(server, name):
 
 def test_a_directory_is_listed_in_pages_whatever_its_names(server):
     owner, odd = new_owner(server), "a\\\\b \\xff\\x0a ä"
-    owner.commit(Inode(2, mode=stat.S_IFDIR), Name(1, b"a\\b \xff\n " + "ä".encode(), 2), Inode(3, 7), Name(1, b"file", 3))
+    owner.commit(Inode(2, mode=stat.S_IFDIR), Name(1, b"a\\b \xff\n " + "ä".encode(), 2))
+    owner.commit(Inode(3, 7), Name(1, b"file", 3))
     wanted = [f"{number:03}" for number in range(400)]
     owner.commit(*(Name(2, name.encode(), 3) for name in wanted))
     assert [(each["name"], each["type"], each["bytes"]) for each in files_of(server, owner.name).json()["files"]] == [

@@ -166,6 +166,16 @@ def test_a_project_of_another_name_gets_no_ordinary_volume(machine):
     machine.wait_for("quorate status")
 
 
+def test_the_users_own_up_never_gets_an_anonymous_volume(machine):
+    machine.put(f"{DIRECTORY}/compose.override.yaml", "services: {tunnel: {image: cached}}")
+    for _ in range(3):
+        compose(machine, "up -d --no-deps --force-recreate tunnel", status=None)
+        machine.wait_for("! quorate status >status && grep 'anonymous volume at /cache' status")
+        machine.wait_for("! pgrep -f '^/bin/sh /tunnel'")
+    machine.run(f"rm {DIRECTORY}/compose.override.yaml; systemctl restart quorate-run@wiki")
+    machine.wait_for("quorate status")
+
+
 def test_a_failed_migration_is_retried_ever_later_and_then_followed_by_the_rest(machine):
     machine.put(f"{DIRECTORY}/compose.override.yaml",
                 "services: {migrate: {command: test -e /state/mended}, web: {environment: [NEW=1]}}")

@@ -94,7 +94,8 @@ def test_an_export_is_one_instant_and_grants_nothing(cluster, name, host, tmp_pa
 
 @pytest.mark.skipif(os.geteuid() != 0, reason="only root can give files away")
 def test_an_export_by_root_keeps_the_user_who_ran_the_host(cluster, name, host, tmp_path):
-    host(prefix=["setpriv", "--regid=4321", "--clear-groups"]).shell("touch theirs roots; chgrp 4321 theirs; chgrp 0 roots")
+    owner = host(prefix=["setpriv", "--regid=4321", "--clear-groups"])
+    owner.shell("touch theirs roots; chgrp 4321 theirs; chgrp 0 roots")
     quorate(cluster, "volume", "export", name, tmp_path / "out")
     assert {each.name: each.stat().st_gid for each in (tmp_path / "out").iterdir()} == {"theirs": 4321, "roots": 0}
 

@@ -50,7 +50,8 @@ Result<std::vector<Container>> ContainerAdmission::survey() {
     Result<void> checked;
     if (!admitted_.contains(each.id)) checked = is_adopted ? admit(each, record) : tolerate(each);
     if (checked) {
-      if (is_adopted) admitted.insert(each.id);
+      // Until it has started, Docker may still be adding mounts.
+      if (is_adopted && each.has_started) admitted.insert(each.id);
     } else if (checked.error().code == ErrorCode::node_unavailable) {
       return fail(checked);
     } else {

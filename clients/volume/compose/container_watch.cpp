@@ -76,9 +76,10 @@ Result<std::vector<ListedContainer>> ContainerWatch::list() {
   // Following links may block, so the mutex is free, and each container's are followed only once.
   std::map<std::string, bool> uses_directory;
   std::erase_if(*containers, [&](const ListedContainer& each) {
-    const auto known = judged.find(each.id);
+    const std::string key = each.id + std::to_string(each.mounts.size());
+    const auto known = judged.find(key);
     const bool uses = known != judged.end() ? known->second : has_path_in(each, directory_);
-    uses_directory[each.id] = uses;
+    uses_directory[key] = uses;
     return !uses && (project.empty() || each.project != project) &&
            std::ranges::none_of(each.mounts, [&](const ContainerMount& mount) {
              return volumes.contains(mount.volume);

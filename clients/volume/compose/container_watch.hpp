@@ -68,7 +68,7 @@ class ContainerWatch {
   std::string project_ GUARDED_BY(mutex_);
   std::set<std::string> volumes_ GUARDED_BY(mutex_);
   ContainerIds known_ GUARDED_BY(mutex_);
-  // By id, for all containers of the machine.
+  // For all containers of the machine, by id and number of mounts.
   std::map<std::string, bool> uses_directory_ GUARDED_BY(mutex_);
   // When each call of list() that follows links has begun to.
   std::multiset<SteadyTime> searches_ GUARDED_BY(mutex_);

@@ -8,6 +8,19 @@ namespace {
 constexpr std::int64_t kDockerStopTimeoutS = 10;
 constexpr std::chrono::minutes kContainerChangeTime{2};
 
+std::vector<ContainerMount> mounts_in(const JsonTree& json) {
+  std::vector<ContainerMount> mounts;
+  for (const JsonTree& mount : json_field(json, "Mounts")) {
+    const std::string type = json_text(mount, "Type");
+    if (type != "bind" && type != "volume") continue;
+    mounts.push_back({.volume = json_text(mount, "Name"),
+                      .source = json_text(mount, "Source"),
+                      .destination = json_text(mount, "Destination")});
+  }
+  std::ranges::sort(mounts, {}, &ContainerMount::destination);
+  return mounts;
+}
+
 ListedContainer listed_container_in(const JsonTree& json) {
   const JsonTree& labels = json_field(json, "Labels");
   const JsonTree& names = json_field(json, "Names");
@@ -21,18 +34,10 @@ ListedContainer listed_container_in(const JsonTree& json) {
       .is_one_off = json_text(labels, "com.docker.compose.oneoff") == "True",
       .is_running = state == "running" || state == "paused" || state == "restarting",
       .image_id = json_text(json, "ImageID"),
-      .mounts = {}};
+      .mounts = mounts_in(json)};
   container.name.erase(0, container.name.find_first_not_of('/'));
   // An image that Compose has built passes the labels of its project and service on.
   if (container.project_directory.empty()) container.project = container.service = "";
-  for (const JsonTree& mount : json_field(json, "Mounts")) {
-    const std::string type = json_text(mount, "Type");
-    if (type != "bind" && type != "volume") continue;
-    container.mounts.push_back({.volume = json_text(mount, "Name"),
-                                .source = json_text(mount, "Source"),
-                                .destination = json_text(mount, "Destination")});
-  }
-  std::ranges::sort(container.mounts, {}, &ContainerMount::destination);
   return container;
 }
 
@@ -53,6 +58,8 @@ Container container_in(const ListedContainer& listed, const JsonTree& json) {
   const JsonTree& health = json_field(state, "Health");
   Container container;
   static_cast<ListedContainer&>(container) = listed;
+  // Docker 20.10 lists a new container before it has the volumes of its image.
+  container.mounts = mounts_in(json);
   container.is_running = json_field(state, "Running") == true;
   container.is_paused = json_field(state, "Paused") == true;
   container.image = json_text(config, "Image");
