@@ -10,7 +10,7 @@ namespace {
 
 constexpr mount::Millis kStandbyPause{125};
 // Each round costs the leader two reads, so those of an idle volume are further apart.
-constexpr mount::Millis kIdleStandbyPause{500};
+constexpr mount::Millis kIdleStandbyPause{750};
 constexpr mount::Millis kIdleTime{3'000};
 constexpr mount::Millis kYieldTime{5'000};
 // After this long without the cluster, the shortest lease may have lapsed through no fault of its
