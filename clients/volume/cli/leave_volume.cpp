@@ -83,6 +83,9 @@ Result<void> leave_volume(VolumeCall& call) {
   std::cout << directory->string() << " is an ordinary directory again"
             << (call.keeps_files ? ", with the files of the volume" : "") << ". The cluster keeps "
             << call.name << " until `quorate db delete`.\n";
+  if (installed)
+    std::cout << "This machine's copy stays in /var/cache/quorate/run-" << call.name
+              << " until you delete it.\n";
   return {};
 }
 

@@ -72,7 +72,7 @@ Result<void> check_imported_before(const ClusterClient& cluster, const FoundVolu
               "The volume " + volume.address.name +
                   " exists, and an import never overwrites one. " + same.error().message +
                   " To use that volume, move the directory's files away. To import them, choose "
-                  "another name.");
+                  "another name, or first delete the volume with `quorate db delete`.");
 }
 
 Result<void> claim_import(const ClusterClient& cluster, const ImportOptions& options) {
