@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "common/json/json_tree.hpp"
+#include "common/volumes/restore_report.hpp"
 #include "core/util/error_reason.hpp"
 #include "server/api/admin/database_arguments.hpp"
 #include "server/api/mount_list.hpp"
@@ -62,6 +63,8 @@ Result<void> check_can_move(const volume::VolumeState& state, const std::vector<
                             MountId successor) {
   if (state.is_importing) return refuse_move("The volume is being imported.");
   if (state.owner.mount == 0) return refuse_move("The volume has no owner.");
+  if (std::ranges::count(hosts, volume::kRestoreDirectory, &MountReport::directory) != 0)
+    return refuse_move("The volume is being restored.");
   const MountReport* unready = nullptr;
   for (const MountReport& host : hosts) {
     if (host.mode != "standby" || is_silent(host) || (successor != 0 && host.id != successor))
@@ -114,8 +117,11 @@ HandlerResult post_volume_restore(const ClusterServices& services, const HttpReq
   const auto found = co_await volume::find_named_volume(services, request, std::move(name));
   if (!found) co_return fail(found);
   const BackupMoment moment = at->value_or(BackupMoment());
+  // If it ended with its client, the application could stay down for the whole lease.
+  HttpRequest steady = request;
+  steady.context.is_abandoned = nullptr;
   const Result<volume::RestoredVolume> restored =
-      co_await volume::restore_to_moment(services, request, *found, moment);
+      co_await volume::restore_to_moment(services, steady, *found, moment);
   if (!restored) co_return fail(restored);
   co_return HttpResponse{
       .index = restored->index,

@@ -51,7 +51,7 @@ awaitable<Result<FilePage>> read_file_page(volume::VolumeAccess& access,
 awaitable<Result<volume::InodeId>> find_directory(volume::VolumeAccess& access, std::string path) {
   volume::InodeId directory = volume::kRootInode;
   for (const auto part : std::views::split(path, '/')) {
-    if (part.empty()) continue;
+    if (part.empty() || std::string_view(part) == ".") continue;
     const volume::DirectoryQuery wanted{.directory = directory,
                                         .from = std::string(part.begin(), part.end())};
     Result<FilePage> page;

@@ -5,6 +5,7 @@
 #include <boost/asio/ip/host_name.hpp>
 #include <tuple>
 
+#include "common/volumes/restore_report.hpp"
 #include "core/util/error_reason.hpp"
 #include "core/util/random_number.hpp"
 #include "server/api/handler_tools.hpp"
@@ -33,19 +34,19 @@ RestoreHold::RestoreHold(const ClusterServices& services, const HttpRequest& req
   lease_->report = {.id = random_number() | 1U,
                     .user = request.context.user,
                     .host = boost::asio::ip::host_name(ignored),
-                    .directory = "(restore)",
+                    .directory = kRestoreDirectory,
                     .mode = "standby",
                     .volume = served.access.id};
 }
 
-// One report follows another, so none can overtake the last.
 awaitable<void> RestoreHold::renew(const ClusterServices& services, std::shared_ptr<Lease> lease) {
-  for (bool is_last = false; !is_last && !services.process.stopping;) {
+  while (true) {
     co_await async_sleep(kHoldReportPause);
-    is_last = lease->is_over;
-    if (is_last && !lease->report.is_leaving) break;
+    if (lease->is_over) co_return;
     const MountsCall call{.report = lease->report};
+    lease->is_reporting = true;
     std::ignore = co_await call_mounts(services, call, kHoldReportTime);
+    lease->is_reporting = false;
   }
 }
 
@@ -89,6 +90,9 @@ awaitable<Result<void>> RestoreHold::take() {
     }
     co_await async_sleep(kHoldTakePause);
   }
+  if (services_.process.stopping)
+    co_return fail(ErrorCode::shutting_down,
+                   "This server is stopping. The application may still be restarted.");
   co_return fail(ErrorCode::precondition_failed, ErrorReason::volume_not_ready,
                  "The owner has not left the volume.");
 }
@@ -113,7 +117,12 @@ awaitable<Result<bool>> RestoreHold::is_still_owner() {
 awaitable<void> RestoreHold::end() {
   const VolumeStep release{ReleaseStep{.mount = id()}};
   std::ignore = co_await run(release);
-  lease_->report.is_leaving = lease_->is_over = true;
+  lease_->is_over = true;
+  // Otherwise, that report could overtake the last.
+  while (lease_->is_reporting) co_await async_sleep(kHoldTakePause);
+  lease_->report.is_leaving = true;
+  const MountsCall last{.report = lease_->report};
+  std::ignore = co_await call_mounts(services_, last, kHoldReportTime);
 }
 
 }  // namespace quorate::volume

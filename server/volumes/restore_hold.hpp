@@ -32,6 +32,7 @@ class RestoreHold {
   struct Lease {
     MountReport report;
     bool is_over = false;
+    bool is_reporting = false;
   };
 
   static boost::asio::awaitable<void> renew(const ClusterServices& services,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/volumes/restore_report.hpp"
 #include "core/volumes/volume_rules.hpp"
 #include "server/api/mount_list.hpp"
 
@@ -75,6 +76,12 @@ Judgement judge_hosts(const VolumeStatus& status) {
   if (!status.state)
     return {{.reason = HealthReason::unreadable, .detail = status.state.error().message}};
   const bool is_owned = has_running_owner(status);
+  if (status.owner && status.owner->directory == kRestoreDirectory) {
+    return {{.reason = is_owned ? HealthReason::application_starting : HealthReason::no_owner,
+             .detail = is_owned ? "It is being restored."
+                                : "A restore on " + status.owner->host +
+                                      " has been interrupted. A host can take it after a minute."}};
+  }
   if (const MountReport* const host = most_failed_host(status)) {
     using State = ApplicationReport::State;
     const State state = is_owned ? status.owner->application.state : State::exited;

@@ -1,7 +1,10 @@
 """A volume's files, moves and restores, as JSON. Reports and steps stand in for hosts."""
 
 import concurrent.futures
+import json
+import socket
 import stat
+import time
 
 import pytest
 from backups import wait_for_backup
@@ -96,6 +99,28 @@ def test_a_restore_waits_for_the_owner_and_keeps_its_last_write(server):
     assert names_in(server, owner.name) == ["then"] and names_in(server, fork) == ["then", "while stopping"]
     assert owner.query().state.owner == 0 and server.get(f"/db/{fork}/v1/volume").json()["health"]["ok"]
     eventually(lambda: server.get(f"/db/{owner.name}/v1/volume").json()["standbys"] == [])
+
+
+def test_a_restore_goes_on_without_its_client_and_is_no_owner_to_move(server):
+    owner = new_owner(server)
+    at = last_index(server, owner.name)
+    owner.commit(Inode(2), Name(1, b"later", 2))
+    body = json.dumps({"at": at})
+    with socket.create_connection((server.host, server.port)) as client:
+        client.sendall(f"POST /v1/volumes/{owner.name}/restore HTTP/1.1\r\nHost: {server.host}\r\n"
+                       f"Content-Type: application/json\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
+        eventually(lambda: owner.query().state.is_move_requested)
+    assert "being restored" in refusal(server.post(f"/v1/volumes/{owner.name}/move", {}), 409)
+    # The server looks for a client that has left about once a second.
+    time.sleep(2)
+    owner.release()
+    eventually(lambda: names_in(server, owner.name) == [] and owner.query().state.owner == 0)
+
+
+def test_the_status_names_a_restore_that_holds_the_volume(server):
+    owner = new_owner(server)
+    owner.report(directory="(restore)")
+    eventually(lambda: "has been interrupted" in server.get(f"/db/{owner.name}/v1/volume").json()["health"]["detail"])
 
 
 def test_a_point_that_cannot_be_restored_leaves_the_owner_alone(server):

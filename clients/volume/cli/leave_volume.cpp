@@ -84,7 +84,7 @@ Result<void> leave_volume(VolumeCall& call) {
             << (call.keeps_files ? ", with the files of the volume" : "") << ". The cluster keeps "
             << call.name << " until `quorate db delete`.\n";
   if (installed)
-    std::cout << "This machine's copy stays in /var/cache/quorate/run-" << call.name
+    std::cout << "This machine's copy stays in " << unit.usual_cache().string()
               << " until you delete it.\n";
   return {};
 }

@@ -15,6 +15,7 @@
 #include "clients/volume/cli/volume_fork.hpp"
 #include "clients/volume/copy/volume_hold.hpp"
 #include "common/volumes/fork_name.hpp"
+#include "common/volumes/restore_report.hpp"
 #include "core/storage/file.hpp"
 
 namespace quorate::volume {
@@ -70,7 +71,7 @@ Result<void> replace_present(VolumeCall& call, const FoundVolume& volume, const 
   steady.continue_from(call.server);
   VolumeFork present(steady, call.name, kBeforeRestore);
   VolumeHold hold(steady.cluster(), volume.address, mount::Millis(kLongestLeaseMs));
-  if (auto started = hold.start("(restore)"); !started) return started;
+  if (auto started = hold.start(kRestoreDirectory); !started) return started;
   PatientLink link(call.server.cluster(), volume.address);
   const Result<VolumeState> taken = take_from_hosts(hold, link, call);
   if (!taken) return fail(taken);
