@@ -37,9 +37,8 @@ export function RestoreDialog({ name, point, onDone, onClose }) {
   return html`
     <${FormDialog} title=${`Restore ${name}?`} action="Restore" isDangerous phrase=${name} onSubmit=${restore}
                    onClose=${onClose}>
-      <label>To this time or index
-        <input name="at" required defaultValue=${point} placeholder="2026-05-01T12:30:00Z" autocomplete="off"
-               spellcheck=${false} /></label>
+      <label>To this index, or a time such as 2026-05-01T12:30:00Z
+        <input name="at" required defaultValue=${point} autocomplete="off" spellcheck=${false} /></label>
       <p>The application restarts with all files as they were then, right after that commit. The present files are kept
         as a fork.</p>
       <p>Once it has begun, the restore goes on even if you leave this page.</p>
