@@ -111,8 +111,8 @@ def test_a_restore_goes_on_without_its_client_and_is_no_owner_to_move(server):
                        f"Content-Type: application/json\r\nContent-Length: {len(body)}\r\n\r\n{body}".encode())
         eventually(lambda: owner.query().state.is_move_requested)
     assert "being restored" in refusal(server.post(f"/v1/volumes/{owner.name}/move", {}), 409)
-    # The server looks for a client that has left about once a second.
-    time.sleep(2)
+    # The server notices that at its second look, and looks once a second.
+    time.sleep(3)
     owner.release()
     eventually(lambda: names_in(server, owner.name) == [] and owner.query().state.owner == 0)
 

@@ -185,6 +185,16 @@ def test_a_failed_migration_is_retried_ever_later_and_then_followed_by_the_rest(
     machine.wait_for("curl -fsS http://10.0.0.50/cgi-bin/show")
 
 
+def test_an_owner_that_cannot_tell_whose_container_it_sees_ends_the_project(machine):
+    machine.run(f"""systemd-run --unit hanging -E HOME=/root quorate run hanging /srv/hanging
+until mountpoint -q /srv/hanging; do sleep 0.1; done; systemctl kill --signal STOP hanging
+docker create --name unknown -v /srv/hanging/some/path:/path {IMAGE} sh""")
+    machine.wait_for("journalctl -u quorate-run@wiki | grep 'new containers cannot be fenced'")
+    machine.wait_for("! pgrep -f ^/bin/httpd")
+    machine.run("systemctl kill --signal CONT hanging; docker rm unknown; systemctl stop hanging")
+    machine.wait_for("curl -fsS http://10.0.0.50/cgi-bin/show")
+
+
 def test_a_failed_health_check_restarts_the_project_and_anonymous_volumes_may_be_accepted(machine):
     machine.put(f"{DIRECTORY}/compose.override.yaml", "services: {tunnel: {volumes: [/cache]}}")
     machine.run(f"{RUN} --discard-anonymous-volumes --health http://127.0.0.1/cgi-bin/show")
