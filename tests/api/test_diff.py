@@ -165,6 +165,19 @@ def test_what_is_uncertain_is_refused(server):
     assert database.rows("SELECT * FROM child, words('a') ORDER BY 1") == [[1, "a"], [3, "a"]]
 
 
+def test_the_tables_that_triggers_would_write_are_named(server):
+    database = Database(
+        server, TABLE, ROWS, 'CREATE TABLE "the stock" (n)', "CREATE TABLE log (n UNIQUE)", "CREATE TABLE idle (n)",
+        "CREATE TRIGGER sold AFTER INSERT ON n BEGIN "
+        'UPDATE OR FAIL "the stock" SET n = n - (SELECT 1 FROM idle); END',
+        "CREATE TRIGGER unsold AFTER DELETE ON n BEGIN DELETE FROM idle; END",
+        'CREATE TRIGGER logged AFTER UPDATE OF n ON "the stock" BEGIN '
+        "INSERT INTO log VALUES (1) ON CONFLICT DO UPDATE SET n = 2; DELETE FROM log; END")
+    database.write("DELETE FROM n")
+    for words in [], ["--fire-triggers"]:
+        assert "They may write to log, the stock. " in database.reversal(*words).stderr
+
+
 def test_triggers_see_the_parents_and_count_no_child_twice(server):
     database = Database(
         server, "CREATE TABLE users (id INTEGER PRIMARY KEY, name, notes)", "CREATE TABLE seen (name)",

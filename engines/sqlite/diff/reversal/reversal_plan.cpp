@@ -9,6 +9,7 @@
 #include "core/util/quoting.hpp"
 #include "engines/sqlite/diff/renumbered_rows.hpp"
 #include "engines/sqlite/diff/reversal/exact_literal.hpp"
+#include "engines/sqlite/diff/reversal/trigger_targets.hpp"
 
 namespace quorate::diff {
 namespace {
@@ -67,9 +68,22 @@ void survey_rows(ReversedTable& table) {
   });
 }
 
+// Returns sentences, each after a space.
+std::string effects_of_triggers(const ImageSchema& schema, const std::string& table,
+                                std::vector<const ImageSchema::Object*> fired) {
+  std::string others;
+  for (const std::string& target : targets_of_triggers(schema, std::move(fired))) {
+    if (!equal_ignoring_case(target, table)) others += (others.empty() ? "" : ", ") + target;
+  }
+  if (others.empty()) return others;
+  return " They may write to " + others +
+         ". What the mistake has not undone there happens a second time.";
+}
+
 void name_triggers(const ImageSchema& schema, ReversedTable& table, ReversalPlan& plan) {
   const std::string& name = table.difference->name;
   std::string triggers;
+  std::vector<const ImageSchema::Object*> fired;
   for (const auto& [id, object] : schema.objects()) {
     if (id.first != "trigger" || !equal_ignoring_case(object.table, name)) continue;
     const std::string_view event = first_keyword(object.sql, {"INSERT", "UPDATE", "DELETE"});
@@ -77,14 +91,16 @@ void name_triggers(const ImageSchema& schema, ReversedTable& table, ReversalPlan
     if ((event == "INSERT" ? rows.deleted : event == "DELETE" ? rows.inserted : rows.changed) == 0)
       continue;
     triggers += (triggers.empty() ? "" : ", ") + id.second;
+    fired.push_back(&object);
     SqlLexer lexer(object.sql);
     while (const SqlToken token = lexer.next()) table.trigger_words.insert(unquoted(token.text));
   }
   if (triggers.empty()) return;
+  const std::string effects = effects_of_triggers(schema, name, std::move(fired));
   if (!plan.fires_triggers)
     refuse_reversal(name, "its triggers would fire (" + triggers + ")",
-                    " To let them, add \"fire_triggers\".");
-  plan.notes.push_back("The SQL fires triggers of " + name + ": " + triggers + ".");
+                    " To let them, add \"fire_triggers\"." + effects);
+  plan.notes.push_back("The SQL fires triggers of " + name + ": " + triggers + "." + effects);
 }
 
 // The whole difference leads to the earlier rows however they are paired. A part of it does not,
