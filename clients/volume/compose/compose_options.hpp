@@ -12,11 +12,10 @@ struct ComposeOptions {
 
 inline std::unexpected<Error> refuse_anonymous_volume(const std::string& service,
                                                       const std::string& path) {
-  return fail(ErrorCode::precondition_failed, "The service " + service +
-                                                  " has an anonymous volume at " + path +
-                                                  ", which a takeover would lose. Mount a named "
-                                                  "volume there and copy the files to it, or add "
-                                                  "--discard-anonymous-volumes.");
+  return fail(ErrorCode::precondition_failed,
+              "The service " + service + " has an anonymous volume at " + path +
+                  ", which a takeover would lose. Mount a named volume there, copy the files to "
+                  "it, and remove the container. Or add --discard-anonymous-volumes on each host.");
 }
 
 }  // namespace quorate::volume
