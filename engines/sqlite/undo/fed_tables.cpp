@@ -4,9 +4,8 @@
 #include <string>
 #include <utility>
 
-#include "core/sql/sql_lexer.hpp"
-#include "core/util/quoting.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
+#include "engines/sqlite/schema/trigger_text.hpp"
 
 namespace quorate {
 namespace {
@@ -16,25 +15,11 @@ struct TriggerWrites {
   std::vector<std::string> tables = {};
 };
 
-bool is_writing_verb(const SqlToken& token) {
-  return token.is("INSERT") || token.is("UPDATE") || token.is("DELETE");
-}
-
-// A statement of a trigger begins with its verb, and names its table without a schema:
-// https://sqlite.org/lang_createtrigger.html
 TriggerWrites writes_of_trigger(std::string_view sql) {
-  SqlLexer lexer(sql);
-  SqlToken token = lexer.next();
-  while (token && !is_writing_verb(token)) token = lexer.next();
-  TriggerWrites writes{.is_on_update = token.is("UPDATE")};
-  while (token) {
-    const bool is_before_statement = token.is("BEGIN") || token.is(";");
-    token = lexer.next();
-    if (!is_before_statement || !(is_writing_verb(token) || token.is("REPLACE"))) continue;
-    token = lexer.next();
-    if (token.is("OR") && lexer.next()) token = lexer.next();
-    if (token.is("INTO") || token.is("FROM")) token = lexer.next();
-    writes.tables.push_back(unquoted(token.text));
+  const TriggerText trigger = parse_trigger(sql);
+  TriggerWrites writes{.is_on_update = trigger.event == TriggerText::Event::update};
+  for (const TriggerText::Step& step : trigger.steps) {
+    if (!step.table.empty()) writes.tables.push_back(step.table);
   }
   return writes;
 }
