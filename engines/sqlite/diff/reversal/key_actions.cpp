@@ -31,8 +31,8 @@ bool update_resets_children(const ForeignKey& key, const std::vector<ForeignKey>
   return false;
 }
 
-std::string has_newer_action(const std::string& parent, std::string_view event,
-                             const std::vector<ForeignKey>& known) {
+std::string has_newer_key(const std::string& parent, const std::vector<ForeignKey>& known,
+                          std::string_view filter) {
   std::string columns;
   for (const ForeignKey& key : known) {
     if (!equal_ignoring_case(key.parent, parent)) continue;
@@ -42,9 +42,9 @@ std::string has_newer_action(const std::string& parent, std::string_view event,
   return fmt::format(
       "EXISTS (SELECT 1 FROM main.sqlite_master AS m, pragma_foreign_key_list(m.name) AS k\n"
       "      WHERE m.sql LIKE '%REFERENCES%' AND k.\"table\" = {} COLLATE NOCASE\n"
-      "      AND k.on_{} NOT IN ('NO ACTION', 'RESTRICT')\n"
+      "      AND {}\n"
       "      AND (m.name, k.\"from\") NOT IN (VALUES ('', ''){}))",
-      quoted_text(parent), event, columns);
+      quoted_text(parent), filter, columns);
 }
 
 }  // namespace quorate::diff

@@ -12,9 +12,9 @@ namespace quorate::diff {
 // Whether a new value in the parent ends in SET NULL or SET DEFAULT, also by way of cascades.
 bool update_resets_children(const ForeignKey& key, const std::vector<ForeignKey>& all);
 
-// Returns the SQL condition that a key which is not among the known ones refers to the parent, and
-// has an action for the event: "delete" or "update".
-std::string has_newer_action(const std::string& parent, std::string_view event,
-                             const std::vector<ForeignKey>& known);
+// Returns the SQL condition that a key which is not among the known ones refers to the parent. The
+// filter is a condition for its row `k` of PRAGMA foreign_key_list.
+std::string has_newer_key(const std::string& parent, const std::vector<ForeignKey>& known,
+                          std::string_view filter);
 
 }  // namespace quorate::diff

@@ -14,22 +14,6 @@
 namespace quorate::diff {
 namespace {
 
-constexpr std::string_view kForkAdvice =
-    " `quorate db create --from --at` and `quorate volume export --at` give the earlier data.";
-
-[[noreturn]] void refuse_reversal(const std::string& table, const std::string& cause,
-                                  std::string_view advice = kForkAdvice) {
-  throw ThrownError({.code = ErrorCode::precondition_failed,
-                     .message = "The table " + table + " cannot be reversed: " + cause + "." +
-                                std::string(advice)});
-}
-
-// In a trigger's statement on a table named "new", NEW.x means that table's column if it has one.
-bool is_named_like_staged(const RowLayout::Column& column) {
-  const std::string name = to_lower(column.name);
-  return name == "row_id" || name.starts_with("before_") || name.starts_with("after_");
-}
-
 void check_reversible(const StateComparison& comparison, const std::string& name) {
   const ImageSchema::Table* const was = comparison.earlier_schema().find(name);
   const ImageSchema::Table* const is = comparison.later_schema().find(name);
@@ -40,32 +24,8 @@ void check_reversible(const StateComparison& comparison, const std::string& name
   const RowLayout& layout = comparison.later_schema().layout(name);
   if (layout != comparison.earlier_schema().layout(name))
     refuse_reversal(name, "its columns or its key changed between the two points");
-  if (layout.has_rowid && layout.rowid_name.empty())
-    refuse_reversal(name, "its columns hide the rowid");
-  if (equal_ignoring_case(name, "new") && std::ranges::any_of(layout.columns, is_named_like_staged))
-    refuse_reversal(name, "its name and a column's are those of the script's own rows");
-  // SQL has no escapes for names.
-  if (!is_plain_text(name) ||
-      !std::ranges::all_of(layout.columns, is_plain_text, &RowLayout::Column::name) ||
-      !std::ranges::all_of(layout.key, is_plain_text, &RowLayout::KeyPart::collation))
-    refuse_reversal(name, "a name in it has a control character");
-}
-
-void survey_rows(ReversedTable& table) {
-  table.difference->for_each_row([&table](const DecodedRow* before, const DecodedRow* after) {
-    if ((before != nullptr && !before->omitted.empty()) ||
-        (after != nullptr && !after->omitted.empty()))
-      refuse_reversal(table.difference->name, "a row has more than 8 MiB");
-    if (before == nullptr || after == nullptr) {
-      ++(before == nullptr ? table.rows.inserted : table.rows.deleted);
-      return true;
-    }
-    ++table.rows.changed;
-    for (std::size_t column = 0; column < before->values.size(); ++column) {
-      if (before->values[column] != after->values[column]) table.changed_columns.insert(column);
-    }
-    return true;
-  });
+  if (const std::string cause = obstacle_in_layout(name, layout); !cause.empty())
+    refuse_reversal(name, cause);
 }
 
 // Returns sentences, each after a space.
@@ -86,10 +46,7 @@ void name_triggers(const ImageSchema& schema, ReversedTable& table, ReversalPlan
   std::vector<const ImageSchema::Object*> fired;
   for (const auto& [id, object] : schema.objects()) {
     if (id.first != "trigger" || !equal_ignoring_case(object.table, name)) continue;
-    const std::string_view event = first_keyword(object.sql, {"INSERT", "UPDATE", "DELETE"});
-    const RowCounts& rows = table.rows;
-    if ((event == "INSERT" ? rows.deleted : event == "DELETE" ? rows.inserted : rows.changed) == 0)
-      continue;
+    if (!table.fires(parse_trigger(object.sql).event)) continue;
     triggers += (triggers.empty() ? "" : ", ") + id.second;
     fired.push_back(&object);
     SqlLexer lexer(object.sql);
@@ -140,42 +97,7 @@ void name_risks(const RowChoice& choice, const ReversedTable& table, ReversalPla
   }
 }
 
-// Deleting a parent first would start its cascades. Where no foreign key decides, a table that a
-// trigger names counts as a parent.
-void put_children_first(ReversalPlan& plan) {
-  std::set<std::string, TableNameOrder> left;
-  for (const ReversedTable& table : plan.tables) left.insert(table.difference->name);
-  const auto has_no_child = [&](const ReversedTable& table) {
-    return std::ranges::none_of(plan.foreign_keys, [&](const ForeignKey& key) {
-      return equal_ignoring_case(key.parent, table.difference->name) &&
-             !equal_ignoring_case(key.parent, key.child) && left.contains(key.child);
-    });
-  };
-  for (auto next = plan.tables.begin(); next != plan.tables.end(); ++next) {
-    auto found = std::find_if(next, plan.tables.end(), [&](const ReversedTable& table) {
-      return has_no_child(table) &&
-             std::none_of(next, plan.tables.end(), [&](const ReversedTable& other) {
-               return &other != &table && other.trigger_words.contains(table.difference->name);
-             });
-    });
-    if (found == plan.tables.end()) found = std::find_if(next, plan.tables.end(), has_no_child);
-    if (found != plan.tables.end()) std::iter_swap(next, found);
-    left.erase(next->difference->name);
-  }
-}
-
 }  // namespace
-
-std::string_view first_keyword(std::string_view sql,
-                               std::initializer_list<std::string_view> keywords) {
-  SqlLexer lexer(sql);
-  while (const SqlToken token = lexer.next()) {
-    for (const std::string_view keyword : keywords) {
-      if (token.is(keyword)) return keyword;
-    }
-  }
-  return {};
-}
 
 ReversalPlan plan_reversal(const StateComparison& comparison, bool fires_triggers) {
   for (const std::string& name : comparison.choice().tables) check_reversible(comparison, name);
@@ -184,7 +106,8 @@ ReversalPlan plan_reversal(const StateComparison& comparison, bool fires_trigger
   for (const TableDifference& difference : comparison.tables()) {
     ReversedTable table{.difference = &difference,
                         .definition = schema.find(difference.name)->object.sql};
-    survey_rows(table);
+    if (const std::string cause = table.survey(); !cause.empty())
+      refuse_reversal(difference.name, cause);
     name_triggers(schema, table, plan);
     check_rowids_kept(comparison, table);
     name_risks(comparison.choice(), table, plan);
@@ -195,7 +118,7 @@ ReversalPlan plan_reversal(const StateComparison& comparison, bool fires_trigger
         !is_plain_text(key.parent + key.child + key.matches()))
       refuse_reversal(key.parent, "a name in a foreign key has a control character");
   }
-  put_children_first(plan);
+  put_children_first(plan.tables, plan.foreign_keys);
   return plan;
 }
 

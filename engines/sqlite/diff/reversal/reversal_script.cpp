@@ -1,71 +1,38 @@
 #include "engines/sqlite/diff/reversal/reversal_script.hpp"
 
-#include <array>
 #include <cstdint>
 #include <map>
 #include <string>
-#include <utility>
 #include <vector>
 
-#include "engines/sqlite/diff/reversal/staged_rows.hpp"
+#include "engines/sqlite/diff/reversal/reversal_stage.hpp"
 
 namespace quorate::diff {
 namespace {
 
-using ScriptSink = std::function<void(std::string_view)>;
-
-constexpr std::size_t kStagingStatementBytes = 32UL * 1024;
-
-// Writes the temporary tables for one table, and adds them to the list.
-void stage_table(const ReversalPlan& plan, std::size_t table, std::vector<StagedRows>& all,
-                 const ScriptSink& write) {
-  using enum StagedRows::Action;
-  const std::array stages{StagedRows(plan, table, remove), StagedRows(plan, table, update),
-                          StagedRows(plan, table, insert)};
-  for (const StagedRows& stage : stages) {
-    if (stage.count() != 0) write("\n" + all.emplace_back(stage).definition());
-  }
-  std::array<std::string, 3> statements;
-  const auto flush = [&write](std::string& sql) {
-    if (!sql.empty()) write(std::exchange(sql, {}) + ";\n");
-  };
-  plan.tables[table].difference->for_each_row(
-      [&](const DecodedRow* before, const DecodedRow* after) {
-        const auto action = static_cast<std::size_t>(before == nullptr  ? remove
-                                                     : after == nullptr ? insert
-                                                                        : update);
-        std::string& sql = statements.at(action);
-        sql += sql.empty() ? "INSERT INTO " + stages.at(action).name() + " VALUES\n  " : ",\n  ";
-        stages.at(action).append_row(sql, before, after);
-        if (sql.size() >= kStagingStatementBytes) flush(sql);
-        return true;
-      });
-  std::ranges::for_each(statements, flush);
-}
-
-void write_reversing_trigger(const ReversalPlan& plan, const std::vector<StagedRows>& stages,
+void write_reversing_trigger(const ReversalPlan& plan, const std::vector<ReversalStage>& stages,
                              const ScriptSink& write) {
   write(
       "\nCREATE TEMP TABLE _reversal (changes, is_done, was_completed NOT NULL);\n"
       "INSERT INTO _reversal VALUES (NULL, NULL, 0);\n"
       "CREATE TEMP TRIGGER _reversal_run AFTER UPDATE OF changes ON _reversal BEGIN\n");
   std::uint64_t rows = 0;
-  for (const StagedRows& stage : stages) {
+  for (const ReversalStage& stage : stages) {
     write(stage.checks_before());
     rows += stage.count();
   }
   // A trigger may read a row's parents, so those are deleted last, and come back first.
   std::map<std::size_t, std::string, std::greater<>> parents_first;
-  for (const StagedRows& stage : stages) {
-    if (plan.fires_triggers && stage.action() != StagedRows::Action::remove) {
+  for (const ReversalStage& stage : stages) {
+    if (plan.fires_triggers && stage.action() != ReversalStage::Action::remove) {
       parents_first[stage.table()] += stage.run();
     } else {
       write(stage.run());
     }
   }
   for (const auto& [table, steps] : parents_first) write(steps);
-  for (const StagedRows& stage : stages) write(stage.correct());
-  for (const StagedRows& stage : stages) write(stage.checks_after());
+  for (const ReversalStage& stage : stages) write(stage.correct());
+  for (const ReversalStage& stage : stages) write(stage.checks_after());
   // Each row counts twice: in its temporary table, and in its own.
   if (!plan.fires_triggers) {
     write(rollback_if("total_changes() - NEW.changes <> " + std::to_string(2 * rows),
@@ -83,18 +50,25 @@ void write_reversal_script(const ReversalPlan& plan, const ScriptSink& write) {
       "-- Reverses all of the rows below, or changes nothing and names the cause.\n"
       "SELECT 'Longest wait for the write lock, in ms:' AS note;\n"
       "PRAGMA busy_timeout = 30000;\nPRAGMA foreign_keys = ON;\nBEGIN IMMEDIATE;\n");
-  std::vector<StagedRows> stages;
-  for (std::size_t table = 0; table < plan.tables.size(); ++table)
-    stage_table(plan, table, stages, write);
+  std::vector<ReversalStage> stages;
+  for (std::size_t table = 0; table < plan.tables.size(); ++table) {
+    using enum StagedRows::Action;
+    for (const StagedRows::Action action : {remove, update, insert}) {
+      const ReversalStage stage(plan, table, action);
+      if (stage.count() != 0) write("\n" + stages.emplace_back(stage).definition());
+    }
+    stage_rows(plan.tables[table], table, write);
+  }
   write_reversing_trigger(plan, stages, write);
-  for (const StagedRows& stage : stages) write(stage.list_conflicts());
+  for (const ReversalStage& stage : stages) write(stage.list_conflicts());
   // RAISE(FAIL) in an application's trigger keeps what the first statement has done so far.
   write(
       "\n-- Only the next statement writes to the database.\n"
       "UPDATE _reversal SET changes = total_changes();\n"
       "UPDATE OR ROLLBACK _reversal SET was_completed = is_done;\n"
       "SELECT 'All rows are reversed. Committing.' AS note FROM _reversal;\n");
-  for (const StagedRows& stage : stages) write("DROP TABLE IF EXISTS temp." + stage.name() + ";\n");
+  for (const ReversalStage& stage : stages)
+    write("DROP TABLE IF EXISTS temp." + stage.name() + ";\n");
   write("DROP TABLE IF EXISTS temp._reversal;\nCOMMIT;\n");
 }
 

@@ -4,15 +4,11 @@
 // fills temporary tables, until one statement at its end checks and changes all rows.
 #pragma once
 
-#include <functional>
-#include <string_view>
-
 #include "engines/sqlite/diff/reversal/reversal_plan.hpp"
+#include "engines/sqlite/diff/reversal/staged_rows.hpp"
 
 namespace quorate::diff {
 
-// Passes the script on in chunks of whole lines.
-void write_reversal_script(const ReversalPlan& plan,
-                           const std::function<void(std::string_view)>& write);
+void write_reversal_script(const ReversalPlan& plan, const ScriptSink& write);
 
 }  // namespace quorate::diff
