@@ -52,9 +52,11 @@ Result<void> take_diff_parameter(const QueryParameter& given, bool is_log, DiffR
   } else if (name != "integers") {
     if (value != "true" && value != "false")
       return bad_diff_parameter(name, "must be true or false");
-    bool& flag = name == "deleted"       ? wanted.rows.is_only_deleted
-                 : name == "reverse_sql" ? wanted.is_reversed
-                                         : wanted.fires_triggers;
+    bool& flag = name == "deleted"         ? wanted.rows.is_only_deleted
+                 : name == "reverse_sql"   ? wanted.is_reversed
+                 : name == "fire_triggers" ? wanted.fires_triggers
+                 : name == "undo_sql"      ? wanted.is_undone
+                                           : wanted.skips_conflicts;
     flag = value == "true";
   }
   return {};
@@ -67,8 +69,9 @@ Result<DiffRequest> decode_diff_request(const HttpRequest& request, DiffRequest:
   const bool is_log = kind == DiffRequest::Kind::log;
   const Result<void> known =
       is_log ? check_query_parameters(request, {"from", "to", "table", "file", "deleted", "limit"})
-             : check_query_parameters(request, {"from", "to", "table", "file", "deleted", "limit",
-                                                "integers", "reverse_sql", "fire_triggers"});
+             : check_query_parameters(
+                   request, {"from", "to", "table", "file", "deleted", "limit", "integers",
+                             "reverse_sql", "fire_triggers", "undo_sql", "skip_conflicts"});
   if (!known) return fail(known);
   const Result<IntegerStyle> integers = integer_style(request);
   if (!integers) return fail(integers);
@@ -88,6 +91,14 @@ Result<DiffRequest> decode_diff_request(const HttpRequest& request, DiffRequest:
     return bad_diff_parameter("limit", "does not apply to \"reverse_sql\"");
   if (wanted.fires_triggers && !wanted.is_reversed)
     return bad_diff_parameter("fire_triggers", "requires \"reverse_sql\"");
+  if (wanted.is_undone && (wanted.is_reversed || wanted.limit))
+    return bad_diff_parameter(wanted.limit ? "limit" : "reverse_sql",
+                              "does not apply to \"undo_sql\"");
+  if (wanted.skips_conflicts && !wanted.is_undone)
+    return bad_diff_parameter("skip_conflicts", "requires \"undo_sql\"");
+  if (is_volume && wanted.file.empty() && wanted.is_undone)
+    return bad_diff_parameter("undo_sql",
+                              "requires \"file\", the path of a SQLite file in the volume");
   if (is_volume && wanted.file.empty() && !wanted.rows.tables.empty())
     return bad_diff_parameter("table",
                               "requires \"file\", the path of a SQLite file in the volume");

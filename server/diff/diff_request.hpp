@@ -26,6 +26,8 @@ struct DiffRequest {
   std::optional<std::uint64_t> limit = {};
   bool is_reversed = false;
   bool fires_triggers = false;
+  bool is_undone = false;
+  bool skips_conflicts = false;
   IntegerStyle integers = IntegerStyle::number;
 };
 

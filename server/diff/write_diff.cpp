@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <filesystem>
+#include <functional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -14,6 +15,7 @@
 #include "engines/sqlite/diff/files/inner_database.hpp"
 #include "engines/sqlite/diff/renumbered_rows.hpp"
 #include "engines/sqlite/diff/reversal/reversal_script.hpp"
+#include "engines/sqlite/diff/undo_sql/undo_script.hpp"
 #include "server/diff/diff_job.hpp"
 #include "server/diff/two_states.hpp"
 
@@ -91,33 +93,47 @@ void write_row_differences(const DiffJob& job, const diff::StateComparison& comp
                      std::min(totals[i], job.wanted.limit.value_or(kDefaultRowsOfDiff)));
 }
 
-void write_reversing_sql(const DiffJob& job, const diff::StateComparison& comparison) {
-  const diff::ReversalPlan plan = diff::plan_reversal(comparison, job.wanted.fires_triggers);
+void write_script_lines(const DiffJob& job, std::string_view sql) {
+  constexpr std::size_t kMaxLineBytes = 256UL * 1024;
+  while (!sql.empty()) {
+    const std::string_view text =
+        sql.substr(0, std::max<std::size_t>(utf8_prefix_length(sql.substr(0, kMaxLineBytes)), 1));
+    job.write({{"type", "sql"}, {"text", text}});
+    sql.remove_prefix(text.size());
+  }
+}
+
+template <typename Plan>
+void write_plan(const DiffJob& job, const Plan& plan,
+                void (*write_script)(const Plan&, const diff::ScriptSink&)) {
   for (const diff::ReversedTable& table : plan.tables)
     write_table_counts(job, *table.difference, table.rows);
   for (const std::string& note : plan.notes) job.write_note(note);
-  diff::write_reversal_script(plan, [&job](std::string_view sql) {
-    constexpr std::size_t kMaxLineBytes = 256UL * 1024;
-    while (!sql.empty()) {
-      const std::string_view text =
-          sql.substr(0, std::max<std::size_t>(utf8_prefix_length(sql.substr(0, kMaxLineBytes)), 1));
-      job.write({{"type", "sql"}, {"text", text}});
-      sql.remove_prefix(text.size());
-    }
-  });
+  write_script(plan, std::bind_front(write_script_lines, std::cref(job)));
 }
 
 void compare_page_sources(const DiffJob& job, diff::PageSource& before, diff::PageSource& after,
                           const diff::SuspectPages& suspects, const diff::Pulse& pulse) {
-  diff::StateComparison comparison(job.wanted.rows, pulse);
+  const DiffRequest& wanted = job.wanted;
+  diff::RowChoice compared = wanted.rows;
+  // An undo must know what has happened to the other tables, such as a full-text index.
+  if (wanted.is_undone) compared.tables.clear();
+  diff::StateComparison comparison(compared, pulse);
   comparison.compare(before, after, suspects);
-  for (const std::string& name : job.wanted.rows.tables) {
+  for (const std::string& name : wanted.rows.tables) {
     if (comparison.earlier_schema().find(name) == nullptr &&
         comparison.later_schema().find(name) == nullptr)
       throw ThrownError({.code = ErrorCode::not_found,
                          .message = "There is no table " + name + " at either point."});
   }
-  if (job.wanted.is_reversed) return write_reversing_sql(job, comparison);
+  if (wanted.is_reversed) {
+    return write_plan(job, diff::plan_reversal(comparison, wanted.fires_triggers),
+                      diff::write_reversal_script);
+  }
+  if (wanted.is_undone) {
+    return write_plan(job, diff::plan_undo(comparison, wanted.rows.tables, wanted.skips_conflicts),
+                      diff::write_undo_script);
+  }
   write_row_differences(job, comparison);
 }
 

@@ -17,7 +17,7 @@ JsonTree point_in_time(const std::string& text) {
 
 // Each term has a character that the name of a database cannot have.
 std::string in_terms_of_commands(const Error& error) {
-  constexpr std::array<std::pair<std::string_view, std::string_view>, 12> kTerms{
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 14> kTerms{
       {{"GET /v1/databases", "`quorate db list`"},
        {"\"at\":", "--at"},
        {"\"at\"", "--at"},
@@ -28,6 +28,8 @@ std::string in_terms_of_commands(const Error& error) {
        {"\"limit\"", "--limit"},
        {"\"reverse_sql\"", "--reverse-sql"},
        {"\"fire_triggers\"", "--fire-triggers"},
+       {"\"undo_sql\"", "--undo-sql"},
+       {"\"skip_conflicts\"", "--skip-conflicts"},
        {"/at must", "--at must"},
        {"the database's max_bytes", "the --max-size"}}};
   std::string message = error.message;

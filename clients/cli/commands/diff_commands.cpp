@@ -67,9 +67,8 @@ Result<void> print_log_or_diff(DiffFlags& flags, bool is_log) {
     return fail(found);
   flags.server.options.database = flags.name;
   using Format = DiffPrinter::Format;
-  DiffPrinter printer(flags.switches["reverse_sql"] ? Format::sql
-                      : flags.format == "json"      ? Format::json
-                                                    : Format::text);
+  const bool is_sql = flags.switches["reverse_sql"] || flags.switches["undo_sql"];
+  DiffPrinter printer(is_sql ? Format::sql : flags.format == "json" ? Format::json : Format::text);
   std::optional<Result<void>> outcome;
   std::string line;
   NodeRequest request{.method = "GET",
@@ -159,9 +158,17 @@ void add_diff_commands(CLI::App& group, std::function<int()>& chosen) {
                   "In a volume: compare the rows of this SQLite file, instead of listing files.");
   add_diff_option(compare, *flags, "limit", "N", "Show N rows of each table. By default, 20.");
   compare
+      .add_flag("--undo-sql", flags->switches["undo_sql"],
+                "Print SQL that puts back the earlier rows and dropped tables, and keeps later "
+                "writes. Run it in the application's own SQLite, or in `quorate sql`.")
+      ->excludes("--format");
+  compare.add_flag("--skip-conflicts", flags->switches["skip_conflicts"],
+                   "With --undo-sql: reverse what has no conflict, and list the rest. Otherwise, a "
+                   "conflict changes nothing.");
+  compare
       .add_flag("--reverse-sql", flags->switches["reverse_sql"],
-                "Print SQL that gives each --table its earlier rows, or else changes nothing. Run "
-                "it in the application's own SQLite, or in `quorate sql`.")
+                "Print SQL that gives each --table its earlier rows as a whole. It never changes "
+                "the schema, so it refuses triggers, dropped tables and rows with later edits.")
       ->excludes("--format");
   compare.add_flag("--fire-triggers", flags->switches["fire_triggers"],
                    "With --reverse-sql: accept that the tables' triggers fire.");

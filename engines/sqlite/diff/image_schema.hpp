@@ -2,6 +2,7 @@
 // an empty database, as it does when it opens a file.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <string>
 #include <utility>
@@ -21,9 +22,14 @@ class ImageSchema {
     std::string table;
     std::string sql;
     PageNumber root = 0;
+    // Its rowid in sqlite_schema.
+    std::int64_t place = 0;
   };
   // By kind and name, such as "index" and "orders_by_day".
   using Objects = std::map<std::pair<std::string, std::string>, Object>;
+  using NamedObject = Objects::value_type;
+  // The highest key that each table with AUTOINCREMENT has ever had.
+  using Counters = std::map<std::string, std::int64_t>;
 
   struct Table {
     ListedTable listed;
@@ -35,15 +41,21 @@ class ImageSchema {
   explicit ImageSchema(const DatabaseImage& image);
 
   const Objects& objects() const { return objects_; }
+  std::vector<const NamedObject*> in_stored_order() const;
   const Tables& tables() const { return tables_; }
   // Returns null if there is none.
   const Table* find(const std::string& name) const;
   // A missing or virtual table has no columns.
   const RowLayout& layout(const std::string& name);
   std::vector<ForeignKey> foreign_keys() { return list_foreign_keys(parsed_); }
+  // The image must have this schema.
+  Counters read_counters(const DatabaseImage& image) const;
 
  private:
+  void read_objects(const DatabaseImage& image);
+
   Objects objects_;
+  PageNumber counters_root_ = 0;
   SQLite::Database parsed_;
   Tables tables_;
   std::map<std::string, RowLayout> layouts_;

@@ -67,6 +67,7 @@ const Value& RowDecoder::default_of(std::size_t column) {
 
 void RowDecoder::decode(const TreeCell& cell, DecodedRow& row) {
   row.rowid = cell.rowid;
+  row.bytes = cell.size;
   row.values.resize(width_);
   row.omitted.clear();
   std::string_view types = cell.local;

@@ -17,6 +17,8 @@ struct DecodedRow {
   static constexpr std::uint64_t kMaxWholeBytes = 8UL * 1024 * 1024;
 
   std::int64_t rowid = 0;
+  // Of its record.
+  std::uint64_t bytes = 0;
   Row values = {};
   // The size of each value that was left out, by its place. Its digest stands in for it.
   std::map<std::size_t, std::uint64_t> omitted = {};

@@ -26,6 +26,20 @@ void put_rowid_first(RowLayout& layout) {
 
 }  // namespace
 
+std::vector<std::string> RowLayout::column_names() const {
+  std::vector<std::string> names;
+  names.reserve(columns.size());
+  for (const Column& column : columns) names.push_back(column.name);
+  return names;
+}
+
+std::optional<std::size_t> RowLayout::find_column(std::string_view name) const {
+  for (std::size_t i = 0; i < columns.size(); ++i) {
+    if (equal_ignoring_case(columns[i].name, name)) return i;
+  }
+  return std::nullopt;
+}
+
 std::vector<std::string> RowLayout::key_names() const {
   std::vector<std::string> names;
   for (const KeyPart& part : key) names.push_back(columns[part.column].name);

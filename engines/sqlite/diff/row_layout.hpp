@@ -5,6 +5,7 @@
 
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "engines/sqlite/schema/table_list.hpp"
@@ -41,7 +42,10 @@ struct RowLayout {
   // How SQL names the rowid. Empty if there is none, or columns have taken all its names.
   std::string rowid_name = {};
 
+  std::vector<std::string> column_names() const;
   std::vector<std::string> key_names() const;
+  // Ignores case, as SQL does.
+  std::optional<std::size_t> find_column(std::string_view name) const;
   bool operator==(const RowLayout&) const = default;
 };
 

@@ -44,6 +44,8 @@ class StateComparison {
   const std::vector<TableDifference>& tables() const { return tables_; }
   ImageSchema& earlier_schema() const { return *earlier_; }
   ImageSchema& later_schema() const { return *later_; }
+  const DatabaseImage& earlier_image() const { return *before_; }
+  const DatabaseImage& later_image() const { return *after_; }
   const RowChoice& choice() const { return choice_; }
   // Its memory is proportional to this.
   std::size_t known_pages() const { return shared_.size(); }

@@ -16,7 +16,7 @@ namespace {
 // Reads the rows that one state does not share with the other.
 class UnsharedRows {
  public:
-  UnsharedRows(const TableDifference& table, const TableDifference::State& state)
+  UnsharedRows(const TableDifference& table, const StoredRows& state)
       : cursor(state.image, state.root,
                [&table](PageNumber page, PageNumber) { return !table.shared.is_shared(page); }),
         decoder(state.image, state.layout, table.columns()),
@@ -156,8 +156,7 @@ class RowMerge {
 }  // namespace
 
 std::vector<std::string> TableDifference::columns() const {
-  std::vector<std::string> names;
-  for (const RowLayout::Column& column : before.layout.columns) names.push_back(column.name);
+  std::vector<std::string> names = before.layout.column_names();
   for (const RowLayout::Column& column : after.layout.columns) {
     if (std::ranges::find(names, column.name) == names.end()) names.push_back(column.name);
   }

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "engines/sqlite/diff/row_decoder.hpp"
 #include "engines/sqlite/diff/shared_pages.hpp"
+#include "engines/sqlite/diff/stored_rows.hpp"
 #include "engines/sqlite/pages/page_changes.hpp"
 
 namespace quorate::diff {
@@ -16,12 +16,6 @@ namespace quorate::diff {
 using RowCounts = BatchSummary::Rows;
 
 struct TableDifference {
-  struct State {
-    const DatabaseImage& image;
-    const RowLayout& layout;
-    // 0 if the table does not exist.
-    PageNumber root = 0;
-  };
   // Gets null for a state that lacks the row. Returns whether more are wanted.
   using Visit = std::function<bool(const DecodedRow* before, const DecodedRow* after)>;
 
@@ -32,8 +26,9 @@ struct TableDifference {
   RowCounts count() const;
 
   std::string name;
-  State before;
-  State after;
+  // The root is 0 in a state that lacks the table.
+  StoredRows before;
+  StoredRows after;
   const SharedPages& shared;
   // Leaves out inserted and changed rows.
   bool is_only_deleted = false;

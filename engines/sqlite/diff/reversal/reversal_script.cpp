@@ -45,11 +45,10 @@ void write_reversing_trigger(const ReversalPlan& plan, const std::vector<Reversa
 
 void write_reversal_script(const ReversalPlan& plan, const ScriptSink& write) {
   if (plan.tables.empty()) return;
-  // The PRAGMA prints its value, which alone would look like a number of rows.
   write(
       "-- Reverses all of the rows below, or changes nothing and names the cause.\n"
-      "SELECT 'Longest wait for the write lock, in ms:' AS note;\n"
-      "PRAGMA busy_timeout = 30000;\nPRAGMA foreign_keys = ON;\nBEGIN IMMEDIATE;\n");
+      "PRAGMA foreign_keys = ON;\n");
+  write(kTakeWriteLock);
   std::vector<ReversalStage> stages;
   for (std::size_t table = 0; table < plan.tables.size(); ++table) {
     using enum StagedRows::Action;

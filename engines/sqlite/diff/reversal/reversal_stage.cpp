@@ -25,10 +25,7 @@ std::string_view ReversalStage::conflict_policy() const {
 }
 
 std::string ReversalStage::statement() const {
-  // Without its schema, the rowid of a table named "new" or "old" would be the trigger's.
-  const std::string is_own_row = has_key("main." + target_, "NEW");
-  if (action_ == Action::remove)
-    return fmt::format("  DELETE FROM {} WHERE {};\n", target_, is_own_row);
+  if (action_ == Action::remove) return "  " + deletion() + ";\n";
   const std::string_view policy = conflict_policy();
   if (action_ == Action::insert) {
     return rollback_if(fmt::format("EXISTS (SELECT 1 FROM main.{} AS p WHERE {})", target_,
@@ -36,11 +33,7 @@ std::string ReversalStage::statement() const {
                        fmt::format("in {}, {}", target_, kKeyInUse)) +
            fmt::format("  INSERT{} {};\n", policy, insertion());
   }
-  std::vector<std::string> terms;
-  for (const std::size_t i : table_.changed_columns)
-    terms.push_back(fmt::format("{} = NEW.before_{}", column(i), i));
-  return fmt::format("  UPDATE{} {} SET {}\n    WHERE {};\n", policy, target_,
-                     fmt::join(terms, ", "), is_own_row);
+  return fmt::format("  UPDATE{} {};\n", policy, assignment());
 }
 
 // A trigger may read the row's parent. Within a table or a cycle, that may not be back yet.
@@ -114,13 +107,10 @@ std::string ReversalStage::list_conflicts() const {
 std::string ReversalStage::changes_parent_of(const ForeignKey& key) const {
   std::vector<std::string> terms;
   for (const ForeignKey::Part& part : key.parts) {
-    const auto found = std::ranges::find_if(layout_.columns, [&](const RowLayout::Column& each) {
-      return equal_ignoring_case(each.name, part.parent);
-    });
+    const std::optional<std::size_t> found = layout_.find_column(part.parent);
     // A generated column may change with any other.
-    if (found == layout_.columns.end()) return "1";
-    terms.push_back(fmt::format("p.{} IS NOT s.before_{}", quoted_name(found->name),
-                                found - layout_.columns.begin()));
+    if (!found) return "1";
+    terms.push_back(fmt::format("p.{} IS NOT s.before_{}", column(*found), *found));
   }
   return fmt::format("({})", fmt::join(terms, " OR "));
 }

@@ -15,7 +15,6 @@
 namespace quorate::diff {
 namespace {
 
-constexpr std::size_t kStagingStatementBytes = 32UL * 1024;
 constexpr std::array kActionWords{"delete", "update", "insert"};
 
 }  // namespace
@@ -109,6 +108,20 @@ std::string StagedRows::insertion() const {
   }
   return fmt::format("INTO {} ({})\n    VALUES ({})", target_, fmt::join(names, ", "),
                      fmt::join(values, ", "));
+}
+
+// Without its schema, the rowid of a table named "new" or "old" would be the trigger's.
+std::string StagedRows::assignment() const {
+  std::vector<std::string> terms;
+  terms.reserve(table_.changed_columns.size());
+  for (const std::size_t i : table_.changed_columns)
+    terms.push_back(fmt::format("{} = NEW.before_{}", column(i), i));
+  return fmt::format("{} SET {}\n    WHERE {}", target_, fmt::join(terms, ", "),
+                     has_key("main." + target_, "NEW"));
+}
+
+std::string StagedRows::deletion() const {
+  return fmt::format("DELETE FROM {} WHERE {}", target_, has_key("main." + target_, "NEW"));
 }
 
 void StagedRows::append_row(std::string& sql, const DecodedRow* before,

@@ -15,6 +15,19 @@ namespace quorate::diff {
 // Takes a script in chunks of whole lines.
 using ScriptSink = std::function<void(std::string_view)>;
 
+// An INSERT takes no more rows once it has this size.
+inline constexpr std::size_t kStagingStatementBytes = 32UL * 1024;
+
+// Begins the transaction. Each PRAGMA prints its value, which alone would look like a number of
+// rows. After an error, the sqlite3 shell continues with the next line. So without the lock, the
+// timeout stays 0, and no further statement waits.
+inline constexpr std::string_view kTakeWriteLock =
+    "SELECT 'Waiting up to 30 s for the write lock. Busy timeouts, in ms:' AS note;\n"
+    "PRAGMA busy_timeout = 30000;\n"
+    "BEGIN IMMEDIATE; SAVEPOINT locked;\n"
+    "PRAGMA busy_timeout = 0;\n"
+    "RELEASE locked; PRAGMA busy_timeout = 30000;\n";
+
 // Returns a step of a trigger that ends the transaction if the condition holds.
 std::string rollback_if(const std::string& condition, const std::string& cause);
 
@@ -43,8 +56,10 @@ class StagedRows {
   std::string has_values(std::string_view state) const;
   std::string row_exists(const std::string& more) const;
   std::string for_any(const std::string& condition) const;
-  // What follows INSERT in a trigger on the temporary table.
+  // For a trigger on the temporary table: what follows INSERT, what follows UPDATE, and a DELETE.
   std::string insertion() const;
+  std::string assignment() const;
+  std::string deletion() const;
   // These two are steps of a trigger.
   std::string checks_of_staging() const;
   std::string check_before_removal() const;
