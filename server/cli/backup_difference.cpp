@@ -12,7 +12,7 @@
 #include "core/cluster/database_info.hpp"
 #include "core/storage/file.hpp"
 #include "core/util/ascii.hpp"
-#include "engines/sqlite/undo/row_difference.hpp"
+#include "engines/sqlite/diff/blocks/row_difference.hpp"
 #include "server/cli/backup_history.hpp"
 #include "server/history/undo/block_frames.hpp"
 

@@ -31,10 +31,9 @@ std::string row_bytes(const RawStatement& row) {
 
 TableState::TableState(SQLite::Database& database,
                        const std::shared_ptr<const HistoryTable>& layout)
-    : database_(database),
-      finder_(database.getHandle(), match_of(database, layout)),
-      select_("SELECT " + recorded_columns(*layout, "t") + " FROM " + finder_.source()),
-      lookup_{.sql = select_ + " WHERE"} {}
+    : finder_(database.getHandle(), match_of(database, layout)),
+      lookup_{.sql = "SELECT " + recorded_columns(*layout, "t") + " FROM " + finder_.source() +
+                     " WHERE"} {}
 
 std::string TableState::row_with_key_of(const RowImage& row) {
   RawStatement& found = finder_.at_row(lookup_, row);
@@ -43,18 +42,6 @@ std::string TableState::row_with_key_of(const RowImage& row) {
     return found.column(static_cast<int>(i)) == row[i];
   });
   return is_same ? row_bytes(found) : std::string();
-}
-
-void TableState::for_each_difference(
-    TableState& other,
-    const std::function<void(const RowImage&, std::string_view, std::string_view)>& visit) {
-  RowImage image;
-  for (RawStatement row(database_.getHandle(), select_ + " NOT INDEXED"); row.step();) {
-    const std::string bytes = row_bytes(row);
-    decode_image(bytes, layout().columns.size(), image);
-    const std::string other_bytes = other.row_with_key_of(image);
-    if (bytes != other_bytes) visit(image, bytes, other_bytes);
-  }
 }
 
 }  // namespace quorate

@@ -4,7 +4,6 @@
 
 #include <SQLiteCpp/Database.h>
 
-#include <functional>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -29,15 +28,9 @@ class TableState {
 
   // Returns the row that has exactly this one's key; empty if there is none.
   std::string row_with_key_of(const RowImage& row);
-  // Passes on each row that is not the same in the other state, and the row with its key there.
-  void for_each_difference(TableState& other,
-                           const std::function<void(const RowImage& row, std::string_view bytes,
-                                                    std::string_view other_bytes)>& visit);
 
  private:
-  SQLite::Database& database_;
   UndoWriter finder_;
-  std::string select_;
   RowStatement lookup_;
 };
 

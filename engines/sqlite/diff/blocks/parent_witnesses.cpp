@@ -1,4 +1,4 @@
-#include "engines/sqlite/undo/parent_witnesses.hpp"
+#include "engines/sqlite/diff/blocks/parent_witnesses.hpp"
 
 #include <string>
 #include <utility>

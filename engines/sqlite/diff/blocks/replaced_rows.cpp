@@ -1,11 +1,12 @@
-#include "engines/sqlite/undo/replaced_rows.hpp"
+#include "engines/sqlite/diff/blocks/replaced_rows.hpp"
 
 #include "core/util/digest.hpp"
+#include "engines/sqlite/undo/net_changes.hpp"
 
 namespace quorate {
 
-ReplacedRows::ReplacedRows(TableState& earlier, TableState& later, std::uint64_t deleted)
-    : layout_(earlier.layout()),
+ReplacedRows::ReplacedRows(const diff::RecordedDifference& difference, std::uint64_t deleted)
+    : layout_(difference.recorded()),
       scratch_(open_scratch("CREATE TABLE seen (digest INTEGER PRIMARY KEY, earlier, later)")),
       count_(scratch_.getHandle(),
              "INSERT INTO seen VALUES (?1, ?2, 1 - ?2) "
@@ -13,13 +14,12 @@ ReplacedRows::ReplacedRows(TableState& earlier, TableState& later, std::uint64_t
       find_(scratch_.getHandle(),
             "SELECT 1 FROM seen WHERE digest = ? AND earlier = 1 AND later = 1") {
   std::uint64_t keys_gone = 0;
-  earlier.for_each_difference(later, [&](auto&, std::string_view row, std::string_view other) {
-    keys_gone += other.empty() ? 1 : 0;
-    count(row, true);
+  difference.for_each_row([&](std::string_view before, std::string_view after) {
+    keys_gone += after.empty() ? 1 : 0;
+    if (!before.empty()) count(before, true);
+    if (!after.empty()) count(after, false);
   });
   has_hidden_deletes_ = deleted > keys_gone;
-  if (has_hidden_deletes_) return;
-  later.for_each_difference(earlier, [&](auto&, std::string_view row, auto) { count(row, false); });
 }
 
 std::int64_t ReplacedRows::digest_without_key(std::string_view row) const {

@@ -1,4 +1,4 @@
-#include "engines/sqlite/undo/row_difference.hpp"
+#include "engines/sqlite/diff/blocks/row_difference.hpp"
 
 #include <algorithm>
 #include <optional>
@@ -6,9 +6,11 @@
 #include "core/util/ascii.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/connection/connection.hpp"
+#include "engines/sqlite/diff/blocks/parent_witnesses.hpp"
+#include "engines/sqlite/diff/blocks/replaced_rows.hpp"
+#include "engines/sqlite/diff/file_pages.hpp"
+#include "engines/sqlite/diff/state_comparison.hpp"
 #include "engines/sqlite/history/recorded_tables.hpp"
-#include "engines/sqlite/undo/parent_witnesses.hpp"
-#include "engines/sqlite/undo/replaced_rows.hpp"
 #include "engines/sqlite/undo/table_state.hpp"
 #include "engines/sqlite/undo/text_indexes.hpp"
 
@@ -26,31 +28,32 @@ class DifferenceWriter {
         take_(take) {}
 
   // Returns the number of rows that differ.
-  std::uint64_t compare(const std::string& name, std::uint64_t deleted) {
+  std::uint64_t compare(const diff::TableDifference& table, std::uint64_t deleted) {
+    const std::string& name = table.name;
     const std::shared_ptr<const HistoryTable> layout = layout_in(before_, name);
-    TableState earlier(before_, layout);
-    TableState later(after_, layout);
+    const diff::RecordedDifference difference(table, *layout);
     ParentWitnesses witnesses(before_, after_, layout, keys_, compared_);
     const bool is_parent = std::ranges::any_of(
         keys_, [&name](const ForeignKey& key) { return equal_ignoring_case(key.parent, name); });
     std::optional<ReplacedRows> replaced;
     std::uint64_t rows = 0;
-    earlier.for_each_difference(later, [&](auto& row, std::string_view was, std::string_view is) {
+    RowImage row;
+    difference.for_each_row([&](std::string_view was, std::string_view is) {
       ++rows;
-      witnesses.for_each_new(row, [this](const HistoryTable& table, std::string_view parent) {
-        add(table, RowOperation::update, parent, parent);
+      if (was.empty()) return;
+      decode_image(was, layout->columns.size(), row);
+      witnesses.for_each_new(row, [this](const HistoryTable& of, std::string_view parent) {
+        add(of, RowOperation::update, parent, parent);
       });
       if (is.empty()) return add(*layout, RowOperation::remove, was, {});
-      if (is_parent && !replaced) replaced.emplace(earlier, later, deleted);
+      if (is_parent && !replaced) replaced.emplace(difference, deleted);
       if (!is_parent || !replaced->may_be_replaced(was, is))
         return add(*layout, RowOperation::update, was, is);
       add(*layout, RowOperation::remove, was, {});
       add(*layout, RowOperation::insert, {}, is);
     });
-    later.for_each_difference(earlier, [&](auto&, std::string_view is, std::string_view was) {
-      if (!was.empty()) return;
-      ++rows;
-      add(*layout, RowOperation::insert, {}, is);
+    difference.for_each_row([&](std::string_view was, std::string_view is) {
+      if (was.empty()) add(*layout, RowOperation::insert, {}, is);
     });
     flush();
     return rows;
@@ -104,10 +107,17 @@ Result<RowDifference> find_row_difference(const std::filesystem::path& before,
       }
     }
     DifferenceWriter writer(earlier, later, compared, take);
-    for (const std::string& name : tables) {
-      if (compared.contains(name))
-        difference.rows += writer.compare(name, deleted.contains(name) ? deleted.at(name) : 0);
-    }
+    diff::FilePages earlier_pages(before);
+    diff::FilePages later_pages(after);
+    earlier_pages.pin();
+    later_pages.pin();
+    const diff::RowChoice choice{.tables = compared};
+    const diff::Pulse pulse = [] {};
+    diff::StateComparison comparison(choice, pulse);
+    if (!compared.empty()) comparison.compare(earlier_pages, later_pages, std::nullopt);
+    for (const diff::TableDifference& table : comparison.tables())
+      difference.rows +=
+          writer.compare(table, deleted.contains(table.name) ? deleted.at(table.name) : 0);
     for (const std::string& index : text_indexes_over(later, compared)) others.erase(index);
     difference.other_tables = {others.begin(), others.end()};
     return difference;

@@ -1,5 +1,4 @@
-// What has happened to the rows of a database between two of its states, as history blocks. Each
-// row is looked up by its key in the other state, so memory does not depend on their size.
+// What has happened to the rows of a database between two of its states, as history blocks.
 //
 // Blocks. Nothing may write to the files meanwhile.
 #pragma once

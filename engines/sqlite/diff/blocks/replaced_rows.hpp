@@ -10,14 +10,15 @@
 #include <cstdint>
 #include <string_view>
 
-#include "engines/sqlite/undo/table_state.hpp"
+#include "engines/sqlite/base/raw_statement.hpp"
+#include "engines/sqlite/diff/blocks/recorded_difference.hpp"
 
 namespace quorate {
 
 class ReplacedRows {
  public:
-  // Reads both states. `deleted` counts the rows that were deleted in between.
-  ReplacedRows(TableState& earlier, TableState& later, std::uint64_t deleted);
+  // Reads the whole difference. `deleted` counts the rows that were deleted in between.
+  ReplacedRows(const diff::RecordedDifference& difference, std::uint64_t deleted);
 
   // Takes the rows that have one key in the two states.
   bool may_be_replaced(std::string_view before, std::string_view after);
