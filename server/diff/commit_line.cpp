@@ -26,7 +26,9 @@ std::string commit_text(const LoggedCommit& commit) {
   std::size_t count = 0;
   for (const auto& [path, change] : commit.effects.files) {
     const bool is_lost = change == diff::FileChange::deleted && described.contains(path);
-    if (!is_lost && described.contains(diff::without_journal_suffix(path))) continue;
+    const bool is_described =
+        described.contains(path) || described.contains(diff::without_journal_suffix(path));
+    if (is_described && !is_lost) continue;
     if (++count <= kMaxFilesInText) add(path + " " + file_change_text(change));
   }
   if (count > kMaxFilesInText) add("and " + std::to_string(count - kMaxFilesInText) + " more");

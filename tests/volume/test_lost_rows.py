@@ -132,6 +132,16 @@ def test_renamed_files_do_not_bury_a_deleted_one(volume):
     assert [commit["text"] for commit in within] == ["up/a deleted", "up/b deleted"]
 
 
+def test_a_name_alone_does_not_make_a_file_sqlites(volume):
+    texts = ["travel", "travel-journal", "berlin-wal", "notes-shm"]
+    volume.host.shell(f"for f in {' '.join(texts)}; do echo $f > $f; done; sqlite3 a-wal 'CREATE TABLE t AS SELECT 1'")
+    volume.sqlite(ORDERS + "PRAGMA journal_mode = delete; UPDATE orders SET total = 0;")
+    volume.host.shell(f"sqlite3 a-wal 'DELETE FROM t'; rm {' '.join(texts[::-1])}")
+    listed = [commit["text"] for commit in volume.lines("log", "--deleted")]
+    assert listed == ["a-wal: t: 1 deleted", *(f"{name} deleted" for name in texts[::-1])]
+    assert [commit["text"] for commit in volume.lines("log", "--deleted", "--file", "travel")] == ["travel deleted"]
+
+
 def test_a_malformed_file_is_named_and_the_log_continues(volume):
     volume.sqlite(ORDERS)
     start = volume.index()

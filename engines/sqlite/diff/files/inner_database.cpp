@@ -1,13 +1,33 @@
 #include "engines/sqlite/diff/files/inner_database.hpp"
+
+#include <sys/stat.h>
+
 #include <algorithm>
 #include <iterator>
 #include <utility>
+
+#include "engines/sqlite/pages/wal_format.hpp"
 
 namespace quorate::diff {
 
 std::string without_journal_suffix(std::string name) {
   if (name.ends_with("-wal") || name.ends_with("-journal")) name.resize(name.rfind('-'));
   return name;
+}
+
+bool is_side_file(VolumeImage& image, const PathEnd& name) {
+  if (without_journal_suffix(name.name) == name.name && !name.name.ends_with("-shm")) return false;
+  const InodeRow file = image.find(name);
+  if (!S_ISREG(file.mode)) return false;
+  const std::string header = image.read(file, 0, kWalHeaderBytes);
+  if (has_sqlite_magic(header)) return false;
+  const InnerDatabase database(image, {name.directory, name.name.substr(0, name.name.rfind('-'))});
+  if (database.is_sqlite()) return true;
+  // The database may be encrypted, still empty, or deleted already.
+  constexpr std::string_view kIndexVersion = "\x18\xE2\x2D";
+  const bool is_blank = header.substr(0, 8).find_first_not_of('\0') == std::string::npos;
+  return (is_blank && database.inode().id != 0) || header.starts_with(kIndexVersion) ||
+         read_journal_header(image, file) || WalScan::begin(image, file);
 }
 
 InnerDatabase::InnerDatabase(VolumeImage& image, const PathEnd& name)

@@ -70,7 +70,8 @@ class VolumeCommitWatch final : public CommitWatch {
     const std::map<PathEnd, std::string> paths = touched_paths(changes);
     std::set<InodeId> newly_named;
     for (const volume::NameRow& row : changes.names) {
-      if (row.inode != 0 && is_chosen(paths.at({row.directory, row.name})))
+      if (row.inode != 0 &&
+          is_chosen({row.directory, row.name}, paths.at({row.directory, row.name})))
         newly_named.insert(row.inode);
     }
     for (const auto& [name, path] : paths) {
@@ -80,11 +81,15 @@ class VolumeCommitWatch final : public CommitWatch {
       const bool is_renamed =
           choice_.is_only_deleted && newly_named.contains(former) && after_.find(name).id == 0;
       const bool may_lose_rows = !is_renamed || changes.written.contains(former);
-      if (is_chosen(path) && !is_renamed) list_file(name, path, effects);
-      if (is_chosen(path) && may_lose_rows && !state.is_importing) {
-        databases.insert(database);
-      } else {
-        followed_.erase(database);
+      const bool is_wanted = is_chosen(name, path);
+      if (is_wanted && !is_renamed) list_file(name, path, effects);
+      // A database may itself have the name of a journal.
+      for (const PathEnd& each : {name, database}) {
+        if (is_wanted && may_lose_rows && !state.is_importing) {
+          databases.insert(each);
+        } else {
+          followed_.erase(each);
+        }
       }
     }
     for (const PathEnd& name : databases) count_rows(name, changes.written, effects);
@@ -102,9 +107,11 @@ class VolumeCommitWatch final : public CommitWatch {
   };
 
   // Renaming a directory above the path also concerns it.
-  bool is_chosen(const std::string& path) const {
+  bool is_chosen(const PathEnd& name, const std::string& path) {
     return path_.empty() || (path + "/").starts_with(path_ + "/") ||
-           path_.starts_with(path + "/") || without_journal_suffix(path) == path_;
+           path_.starts_with(path + "/") ||
+           (without_journal_suffix(path) == path_ &&
+            (is_side_file(before_, name) || is_side_file(after_, name)));
   }
 
   std::map<PathEnd, std::string> touched_paths(const VolumeCommit& changes) {
@@ -127,8 +134,7 @@ class VolumeCommitWatch final : public CommitWatch {
     const bool exists = after_.find(name).id != 0;
     if (!choice_.tables.empty() || (!has_existed && !exists)) return;
     // SQLite deletes its own files all the time.
-    const bool is_of_sqlite = without_journal_suffix(path) != path || path.ends_with("-shm");
-    if (choice_.is_only_deleted && (exists || is_of_sqlite)) return;
+    if (choice_.is_only_deleted && (exists || is_side_file(before_, name))) return;
     effects.files[path] = !exists       ? FileChange::deleted
                           : has_existed ? FileChange::changed
                                         : FileChange::added;
