@@ -178,6 +178,12 @@ def test_the_tables_that_triggers_would_write_are_named(server):
         assert "They may write to log, the stock. " in database.reversal(*words).stderr
 
 
+def test_an_index_that_the_application_fills_is_named(server):
+    database = Database(server, TABLE, ROWS, "CREATE VIRTUAL TABLE search USING fts5 (v, content = n)")
+    database.write("DELETE FROM n")
+    assert "No trigger fills the full-text index search" in database.reversal().stderr
+
+
 def test_triggers_see_the_parents_and_count_no_child_twice(server):
     database = Database(
         server, "CREATE TABLE users (id INTEGER PRIMARY KEY, name, notes)", "CREATE TABLE seen (name)",

@@ -7,6 +7,7 @@
 #include "core/sql/sql_lexer.hpp"
 #include "core/util/ascii.hpp"
 #include "core/util/quoting.hpp"
+#include "engines/sqlite/base/statement_text.hpp"
 #include "engines/sqlite/diff/renumbered_rows.hpp"
 #include "engines/sqlite/diff/reversal/exact_literal.hpp"
 #include "engines/sqlite/diff/reversal/trigger_targets.hpp"
@@ -97,6 +98,16 @@ void name_risks(const RowChoice& choice, const ReversedTable& table, ReversalPla
   }
 }
 
+void name_stale_indexes(const ImageSchema& schema, const ReversedTable& table, ReversalPlan& plan) {
+  for (const auto& [name, index] : schema.tables()) {
+    if (index.object.root != 0 || total_of(table.rows) == 0 || table.trigger_words.contains(name) ||
+        !equal_ignoring_case(content_of(index.object.sql), table.difference->name))
+      continue;
+    plan.notes.push_back("No trigger fills the full-text index " + name +
+                         ", so it will not match the reversed rows. Rebuild it afterwards.");
+  }
+}
+
 }  // namespace
 
 ReversalPlan plan_reversal(const StateComparison& comparison, bool fires_triggers) {
@@ -111,6 +122,7 @@ ReversalPlan plan_reversal(const StateComparison& comparison, bool fires_trigger
     name_triggers(schema, table, plan);
     check_rowids_kept(comparison, table);
     name_risks(comparison.choice(), table, plan);
+    name_stale_indexes(schema, table, plan);
     if (total_of(table.rows) != 0) plan.tables.push_back(std::move(table));
   }
   for (const ForeignKey& key : plan.foreign_keys) {
