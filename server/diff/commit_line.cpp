@@ -58,15 +58,21 @@ std::string commit_line(const LoggedCommit& commit) {
   // A backup tells times apart by milliseconds.
   std::string time = history_time_text(commit.time_us);
   time.erase(time.size() - 4, 3);
-  return to_text(JsonTree{{"type", "commit"},
-                          {"index", commit.index},
-                          {"time", time},
-                          {"writers", commit.writers},
-                          {"bytes", commit.bytes},
-                          {"text", commit_text(commit)},
-                          {"is_itemized", has_only_counts(commit)},
-                          {"tables", std::move(tables)},
-                          {"files", std::move(files)}});
+  JsonTree line{{"type", "commit"},
+                {"index", commit.index},
+                {"time", time},
+                {"writers", commit.writers},
+                {"bytes", commit.bytes},
+                {"text", commit_text(commit)},
+                {"is_itemized", has_only_counts(commit)},
+                {"tables", std::move(tables)},
+                {"files", std::move(files)}};
+  if (const auto& span = commit.transaction) {
+    line["transaction"] = {{"file", commit.effects.bare_writes.back().file},
+                           {"from", span->first == 0 ? JsonTree() : JsonTree(span->first - 1)},
+                           {"to", span->last}};
+  }
+  return to_text(line);
 }
 
 }  // namespace quorate

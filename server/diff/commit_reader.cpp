@@ -108,8 +108,8 @@ std::optional<LoggedCommit> CommitReader::take(const Entry& entry) {
   // A volume also commits to change its owner, and to free blocks.
   const bool lists_all =
       !job_.database.is_volume && choice.tables.empty() && !choice.is_only_deleted;
-  if (!lists_all && commit.effects.databases.empty() && commit.effects.files.empty())
-    return std::nullopt;
+  commit.is_chosen =
+      lists_all || !commit.effects.databases.empty() || !commit.effects.files.empty();
   return commit;
 }
 

@@ -13,6 +13,12 @@
 namespace quorate {
 
 struct LoggedCommit {
+  struct Span {
+    // 0 if it is not known.
+    Index first = 0;
+    Index last = 0;
+  };
+
   Index index = 0;
   std::int64_t time_us = 0;
   std::vector<std::string> writers = {};
@@ -21,6 +27,10 @@ struct LoggedCommit {
   // A file has replaced the database, so it has no effects to list.
   bool is_restore = false;
   diff::CommitEffects effects = {};
+  // Whether it concerns what the job has chosen.
+  bool is_chosen = true;
+  // Set if it seems to be only a part of a SQLite transaction.
+  std::optional<Span> transaction = {};
 };
 
 class CommitReader {
@@ -28,7 +38,7 @@ class CommitReader {
   // The job must outlive it.
   explicit CommitReader(const DiffJob& job) : job_(job) {}
 
-  // Returns the commit that the entry completes, if that concerns what the job has chosen.
+  // Returns the commit that the entry completes.
   std::optional<LoggedCommit> take(const Entry& entry);
   // Must be called where entries are missing.
   void skip() { replay_.reset(); }

@@ -1,7 +1,6 @@
 #include <algorithm>
 #include <cstdint>
 #include <deque>
-#include <functional>
 #include <optional>
 #include <ranges>
 #include <string>
@@ -9,6 +8,7 @@
 
 #include "server/diff/commit_line.hpp"
 #include "server/diff/log_ranges.hpp"
+#include "server/diff/split_transactions.hpp"
 
 namespace quorate {
 namespace {
@@ -16,12 +16,11 @@ namespace {
 // Each search for the last commits looks at so many times more batches than the one before.
 constexpr std::uint64_t kLogSearchGrowth = 16;
 
-using CommitSink = std::function<void(const LoggedCommit&)>;
-
-void for_each_commit(const DiffJob& job, EntryRange range, const CommitSink& take) {
+void for_each_commit(const DiffJob& job, EntryRange range, const SplitTransactions::Sink& take) {
   const Index start = start_of_whole_batch(job, range);
   Index last = start;
   CommitReader commits(job);
+  SplitTransactions transactions(take);
   const auto check_reached = [&](Index index) {
     if (index <= last) return;
     job.write_note("The backup has a gap. Commits from index " + std::to_string(last + 1) + " to " +
@@ -34,14 +33,14 @@ void for_each_commit(const DiffJob& job, EntryRange range, const CommitSink& tak
     last = entry.index;
     job.channel.show({.done = last - start, .total = range.last - start});
     if (entry.database != job.database.id) return true;
-    if (const std::optional<LoggedCommit> commit = commits.take(entry);
-        commit && last > range.after)
-      take(*commit);
+    if (std::optional<LoggedCommit> commit = commits.take(entry); commit && last > range.after)
+      transactions.add(std::move(*commit));
     return true;
   };
   BackupReader reader(job.store, job.files);
   throw_if_failed(
       reader.read(logs_within(job, {.after = start, .last = range.last}), start, visit));
+  transactions.finish();
   check_reached(range.last);
 }
 
@@ -51,7 +50,9 @@ void write_last_commits(const DiffJob& job, EntryRange range, std::uint64_t limi
        batches *= kLogSearchGrowth) {
     const Index start = start_of_last_batches(job, range, batches);
     std::deque<std::string> earlier;
-    for_each_commit(job, {.after = start, .last = range.last}, [&](const LoggedCommit& commit) {
+    for_each_commit(job, {.after = start, .last = range.last}, [&](LoggedCommit commit) {
+      // The search may have begun within it.
+      if (commit.transaction) commit.transaction->first = 0;
       earlier.push_back(commit_line(commit));
       if (earlier.size() + lines.size() > limit) earlier.pop_front();
     });

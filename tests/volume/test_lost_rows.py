@@ -78,6 +78,15 @@ def test_an_open_transaction_does_not_show(volume, mode):
     assert texts == ["app.db: orders: 1 deleted", "app.db: orders: 1999 changed"]
 
 
+@pytest.mark.parametrize("pages", [5, 2000])
+def test_the_hint_names_all_commits_of_a_transaction_without_a_journal(volume, pages):
+    volume.sqlite(ORDERS.replace("wal", "delete") + "CREATE INDEX by_total ON orders (total);")
+    volume.sqlite(f"PRAGMA journal_mode = memory; PRAGMA cache_size = {pages}; DELETE FROM orders WHERE id = 2000;"
+                  "DELETE FROM orders WHERE id % 2; UPDATE orders SET customer = 'later' WHERE id = 2;")
+    hint = volume.run("log", "--deleted").stderr.split(f"db diff {volume.name}")[1].splitlines()[0].split()
+    assert volume.run("diff", *hint, "--limit", 0).stdout == "orders: 1000 deleted\n"
+
+
 def test_commits_with_blank_checksums_count(volume):
     """Debian's SQLite leaves them after a large ROLLBACK TO."""
     volume.sqlite(ORDERS + "CREATE TABLE t (v);")

@@ -62,12 +62,28 @@ std::string changed_schema_text(const JsonTree& line) {
 // The user may paste it into a shell, so an unusual path is left to them.
 std::string file_option_for(const JsonTree& commit) {
   const JsonTree tables = commit.value("tables", JsonTree::array());
-  if (tables.empty() || !tables.front().contains("file")) return "";
-  const std::string path = printable_field(tables.front().at("file"));
+  const JsonTree source = commit.value("transaction", tables.empty() ? JsonTree() : tables.front());
+  if (!source.contains("file")) return "";
+  const std::string path = printable_field(source.at("file"));
   const auto is_plain = [](char c) {
     return is_letter_or_digit(c) || std::string_view("./_-").contains(c);
   };
   return " --file " + (std::ranges::all_of(path, is_plain) ? path : "PATH");
+}
+
+std::string hint_for(const JsonTree& commit, const std::string& database) {
+  const auto command = [&](std::uint64_t from, std::uint64_t to) {
+    return fmt::format("quorate db diff {} --from {} --to {}{}", database, from, to,
+                       file_option_for(commit));
+  };
+  const std::uint64_t index = commit.at("index");
+  if (!commit.contains("transaction"))
+    return "To see the last of these: " + command(index - 1, index);
+  const JsonTree& span = commit.at("transaction");
+  return "The file has no journal, so one transaction spans several commits. " +
+         (span.at("from").is_null()
+              ? "Without --limit, the log names their range."
+              : "The last seems to be: " + command(span.at("from"), span.at("to")));
 }
 
 }  // namespace
@@ -158,10 +174,7 @@ void DiffPrinter::conclude_log(const std::string& database) {
         << "quorate: The backup has no such commits " << range_
         << ". A misspelled --table or --file matches none. A path begins at the volume's top.\n";
   } else if (format_ == Format::text) {
-    const auto index = last_commit_.at("index").get<std::uint64_t>();
-    std::cerr << fmt::format(
-        "quorate: To see the last of these: quorate db diff {} --from {} --to {}{}\n", database,
-        index - 1, index, file_option_for(last_commit_));
+    std::cerr << "quorate: " << hint_for(last_commit_, database) << "\n";
   }
 }
 

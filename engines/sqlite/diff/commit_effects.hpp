@@ -24,13 +24,23 @@ struct CommitEffects {
     bool is_unknown = false;
   };
 
+  // A write to a SQLite file of a volume that neither a journal nor a WAL covers.
+  struct BareWrite {
+    std::string file;
+    // The offset of the first block.
+    std::uint64_t offset = 0;
+    // SQLite does this first when it commits.
+    bool moves_change_counter = false;
+  };
+
   // Adds the result of a comparison, unless that is empty.
   void add(const std::string& file, const StateComparison& comparison);
 
   std::vector<Database> databases = {};
-  // These two are for a volume.
+  // The rest is for a volume.
   std::map<std::string, FileChange> files = {};
   std::string owner_host = {};
+  std::vector<BareWrite> bare_writes = {};
 };
 
 class CommitWatch {

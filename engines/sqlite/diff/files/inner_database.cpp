@@ -47,6 +47,15 @@ InnerDatabase::InnerDatabase(VolumeImage& image, const PathEnd& name)
   page_bytes_ = wal_ ? wal_->page_bytes() : layout_of(header, 0).page_bytes;
 }
 
+std::optional<std::uint32_t> InnerDatabase::bare_change_counter() const {
+  constexpr std::size_t kWriteVersionField = 18;
+  constexpr std::size_t kCounterField = 24;
+  if (!is_sqlite() || journal_) return std::nullopt;
+  const std::string header = image_->read(file_, 0, kHeaderBytes);
+  if (header.size() != kHeaderBytes || header[kWriteVersionField] != 1) return std::nullopt;
+  return field_at(header, kCounterField);
+}
+
 bool InnerDatabase::awaits_same_commit(const InnerDatabase& other) const {
   return journal_ && other.journal_ && file_.id == other.file_.id &&
          side_file_.id == other.side_file_.id && journal_->nonce == other.journal_->nonce;

@@ -34,6 +34,8 @@ class InnerDatabase final : public PageSource {
 
   const InodeRow& inode() const { return file_; }
   bool is_sqlite() const { return page_bytes_ != 0; }
+  // Returns nullopt in WAL mode, and while a journal is hot.
+  std::optional<std::uint32_t> bare_change_counter() const;
   // Whether both are in the same unfinished transaction, and so have the same rows.
   bool awaits_same_commit(const InnerDatabase& other) const;
 

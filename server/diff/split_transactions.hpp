@@ -1,0 +1,53 @@
+// With journal_mode OFF or MEMORY, a transaction reaches a volume in many commits, and nothing
+// marks its end. This guesses which belong together: SQLite spills pages in any order, then moves
+// its change counter, and then writes the other pages in ascending order.
+#pragma once
+
+#include <cstdint>
+#include <deque>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include "server/diff/commit_reader.hpp"
+
+namespace quorate {
+
+class SplitTransactions {
+ public:
+  using Sink = std::function<void(const LoggedCommit&)>;
+
+  // It gets the chosen commits in their order, each once its transaction has ended.
+  explicit SplitTransactions(Sink sink) : sink_(std::move(sink)) {}
+
+  void add(LoggedCommit commit);
+  void finish();
+
+ private:
+  struct Transaction {
+    LoggedCommit::Span span;
+    // These two are of its last write.
+    std::int64_t time_us = 0;
+    std::uint64_t offset = 0;
+    bool is_committing = false;
+    bool has_ended = false;
+  };
+  struct Held {
+    LoggedCommit commit;
+    // May be null.
+    std::shared_ptr<Transaction> transaction;
+  };
+
+  std::shared_ptr<Transaction> follow(const LoggedCommit& commit,
+                                      const diff::CommitEffects::BareWrite& write);
+  void pass_on_first();
+
+  Sink sink_;
+  // By file.
+  std::map<std::string, std::shared_ptr<Transaction>> open_;
+  std::deque<Held> held_;
+};
+
+}  // namespace quorate
