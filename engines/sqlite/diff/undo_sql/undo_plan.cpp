@@ -4,11 +4,13 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <iterator>
 #include <utility>
 
 #include "engines/sqlite/diff/renumbered_rows.hpp"
 #include "engines/sqlite/diff/reversal/exact_literal.hpp"
 #include "engines/sqlite/diff/undo_sql/absent_parents.hpp"
+#include "engines/sqlite/diff/undo_sql/derived_values.hpp"
 
 namespace quorate::diff {
 namespace {
@@ -206,6 +208,7 @@ class UndoPlanner {
     }
     for (const std::string& name : plan_.rebuilt)
       notes.push_back("The SQL rebuilds the full-text index " + name + " from all of its rows.");
+    std::ranges::move(note_derived_values(later_, plan_.tables), std::back_inserter(notes));
     if (!unchosen_.empty()) {
       notes.push_back(fmt::format("These tables have changed too, and are not reversed: {}.",
                                   fmt::join(unchosen_, ", ")));
