@@ -5734,7 +5734,7 @@ paths:
         | type | fields |
         |---|---|
         | `range` | the indexes `from` and `to`, and `backup_begins`. It comes before all results |
-        | `commit` | `index`, `time`, `writers`, `bytes`, and `text` for people. `tables` has counts of rows, in a volume with their `file`. `files` has up to 100 of `path` and `change`. `is_itemized` is false if `text` says more, such as a schema change |
+        | `commit` | `index`, `time`, `writers`, `bytes`, and `text` for people. `tables` has counts of rows, in a volume with their `file`. `files` has up to 100 of `path` and `change`. `is_itemized` is false if `text` says more, such as a schema change. If the commit seems to be part of a SQLite transaction without a journal, `transaction` has its `file`, and `from` and `to` for a diff; with `limit`, `from` is null |
         | `progress` | `step`, `done`, and `total`, which is 0 if it is unknown |
         | `note` | `text`, which the user should read |
         | `end` | none |
@@ -5848,6 +5848,20 @@ paths:
         - name: fire_triggers
           in: query
           description: With `reverse_sql`, accept that the tables' triggers fire.
+          schema:
+            type: boolean
+            default: false
+        - name: undo_sql
+          in: query
+          description: |
+            Instead of rows, send SQL that puts back the earlier cells, rows and dropped tables, in all tables or in each
+            `table`. It fires no trigger, and keeps later writes.
+          schema:
+            type: boolean
+            default: false
+        - name: skip_conflicts
+          in: query
+          description: With `undo_sql`, the SQL reverses what has no conflict, and lists the rest.
           schema:
             type: boolean
             default: false

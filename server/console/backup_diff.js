@@ -76,7 +76,7 @@ function Difference({ report, onOpen }) {
       return changes.length > 0 && html`<${Changes} changes=${changes} total=${countRows([asTableCounts(table)])} />`;
     })}
     ${tables.length > 0 && html`
-      <p class="small quiet"><code>quorate db diff --reverse-sql</code> prints the SQL that puts these rows back.</p>`}`;
+      <p class="small quiet"><code>quorate db diff --undo-sql</code> prints the SQL that puts these rows back.</p>`}`;
 }
 
 /**

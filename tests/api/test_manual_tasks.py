@@ -1,13 +1,11 @@
 """Follows the manual's instructions for whole tasks, with this test's paths and indexes in place of the page's."""
 
-import datetime
 import os
 import re
 import shlex
 import shutil
 import socket
 import subprocess
-import time
 
 import manual
 import pytest
@@ -17,7 +15,7 @@ from conftest import BINARY, ROOT
 BACKUPS = "docs/operating/backups.md"
 ONE_NODE = "docs/operating/one-node.md"
 MISTAKES = "docs/guides/mistakes.md"
-DROPPED = "docs/guides/dropped-table.md"
+DROPPED = "docs/operating/lost-table.md"
 TABLE = "CREATE TABLE orders (id INTEGER PRIMARY KEY AUTOINCREMENT, customer INTEGER REFERENCES customer, note TEXT);"
 SHOP = f"""
     CREATE TABLE customer (id INTEGER PRIMARY KEY); CREATE TABLE audit (id INTEGER); {TABLE}
@@ -76,11 +74,11 @@ def test_a_dropped_table_from_a_continuous_backup(database, make_server, tmp_pat
     reader.sql("DROP TABLE orders; INSERT INTO customer VALUES (2);")
     wait_for_backup(server)
 
-    reader.values["log shop"] = f"log {database}"
-    find, fork = scripts(DROPPED, "From a continuous backup")
-    reader.values["4711"] = int(re.search(r"index (\d+) .*DROP TABLE orders", reader.run(find))[1]) - 1
-    reader.run(fork)
-    reader.follow(DROPPED, "Copy the table back")
+    reader.values |= {"log shop": f"log {database}", "diff shop": f"diff {database}"}
+    find, _, write, _ = scripts(MISTAKES, "Lost rows")
+    index = int(re.search(r"index (\d+) .*DROP TABLE orders", reader.run(find))[1])
+    reader.values["--from 811 --to 812"] = f"--from {index - 1} --to {index}"
+    reader.run(write + "quorate sql --database shop < back.sql")
     assert reader.sql(CONTENTS) == before and "CREATE TRIGGER" in before and "'orders',3" in before
     assert reader.sql("SELECT id FROM customer;").split() == ["id", "1", "2"]
 
@@ -115,33 +113,6 @@ def test_a_dropped_table_from_the_history(make_server, tmp_path):
 
     reader.follow(DROPPED, "From the history")
     assert reader.sql("SELECT * FROM orders;") == before and "moved" in before
-
-
-@pytest.mark.skipif(not os.access("/dev/fuse", os.W_OK), reason="there is no FUSE")
-def test_a_dropped_table_of_a_mounted_database(make_server, tmp_path):
-    server = make_server("--backup-to", tmp_path / "backups", *EVERY)
-    wait_for_backup(server)
-    reader = Reader(server, tmp_path, "app.db")
-
-    def mounted(script, stdin=""):
-        options = "--exclusive --lease-ms 60000 --database app.db --cache cache"
-        reader.run(f"quorate mount mnt {options} -- bash -ec {shlex.quote(script)}", stdin)
-
-    mounted("sqlite3 -bail mnt/app.db", SHOP + """
-        CREATE TABLE order_item (id INTEGER PRIMARY KEY, parent REFERENCES orders ON DELETE CASCADE);
-        CREATE INDEX computed ON order_item (id + 1); INSERT INTO order_item VALUES (5, 1);
-        CREATE TRIGGER added AFTER INSERT ON order_item BEGIN UPDATE orders SET note = 'fired again'; END;""")
-    before = reader.sql(CONTENTS)
-    now = datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
-    # The drop must not share this millisecond.
-    time.sleep(0.01)
-    mounted("sqlite3 mnt/app.db 'PRAGMA foreign_keys = ON; DROP TABLE orders'")
-    assert reader.sql("SELECT count(*) AS n FROM order_item;").split() == ["n", "0"]
-
-    reader.values |= {"/mnt/quorate": "mnt", "2026-05-01T12:31:06Z": now}
-    mounted(f"export QUORATE_URL={server.url}\n" + "".join(scripts(DROPPED, "A mounted database")))
-    assert reader.sql("SELECT id FROM order_item;").split() == ["id", "5"]
-    assert reader.sql(CONTENTS) == before and "'tea'" in before
 
 
 def test_one_node_is_restored_and_grows(make_server, tmp_path):
@@ -228,7 +199,8 @@ def test_a_mistake_is_reversed_from_the_backup(make_server, tmp_path):
 @pytest.mark.parametrize(("heading", "host", "file"), [
     ("Lost rows", "mount mnt --exclusive --database shop", "mnt/shop"),
     ("Lost rows on a volume", "run wiki mnt", "mnt/app.db")])
-def test_an_application_gets_its_lost_rows_back(heading, host, file, make_server, tmp_path):
+@pytest.mark.parametrize("mistake", ["DELETE FROM orders", "DROP TABLE orders"])
+def test_an_application_gets_its_lost_rows_back(heading, host, file, mistake, make_server, tmp_path):
     server = make_server("--db", "data.db", "--backup-to", tmp_path / "backups", *EVERY)
     wait_for_backup(server)
     reader = Reader(server, tmp_path)
@@ -239,9 +211,10 @@ def test_an_application_gets_its_lost_rows_back(heading, host, file, make_server
         return reader.run(f"quorate {host} --lease-ms 60000 --cache cache -- bash -ec {shlex.quote(script)}")
 
     hosted(f"""sqlite3 {file} 'CREATE TABLE orders (id INTEGER PRIMARY KEY); INSERT INTO orders VALUES (1), (2), (3);
-                               DELETE FROM orders WHERE id < 3; INSERT INTO orders VALUES (4)'""")
+                               {mistake}; CREATE TABLE IF NOT EXISTS orders (id INTEGER PRIMARY KEY);
+                               INSERT INTO orders VALUES (4)'""")
     find, *repair = "".join(scripts(MISTAKES, heading)).splitlines()
-    index = int(re.search(r"index (\d+) .*orders: 2 deleted", reader.run(find))[1])
+    index = int(re.search(r"index (\d+) .*orders: 3 deleted", reader.run(find))[1])
     reader.values["--from 811 --to 812"] = f"--from {index - 1} --to {index}"
     printed = hosted("\n".join([*repair, f"sqlite3 {file} 'SELECT group_concat(id) FROM orders'"]))
     assert printed.split()[-1] == "1,2,3,4" and len(repair) <= 3

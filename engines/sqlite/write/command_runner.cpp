@@ -75,9 +75,10 @@ Result<StatementResult> handle_command(const NoteCommand& command, const Command
 }
 
 std::unexpected<Error> cannot_undo_in_mounted() {
-  return fail(ErrorCode::precondition_failed,
-              "A mount writes to this database, so nothing can be undone in it. `quorate db log` "
-              "finds a commit, and `quorate db diff --reverse-sql` reverses it.");
+  return fail(
+      ErrorCode::precondition_failed,
+      "A mount writes to this database, so nothing can be undone in it. `quorate db log` "
+      "finds a commit, and `quorate db diff` reverses it with --undo-sql or --reverse-sql.");
 }
 
 UndoContext undo_context(const CommandContext& context) {
