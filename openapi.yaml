@@ -5734,7 +5734,7 @@ paths:
         | type | fields |
         |---|---|
         | `range` | the indexes `from` and `to`, and `backup_begins`. It comes before all results |
-        | `commit` | `index`, `time`, `writers`, `bytes`, and `text` for people. `tables` has counts of rows, in a volume with their `file`. `files` has up to 100 of `path` and `change`. `is_itemized` is false if `text` says more, such as a schema change. If the commit seems to be part of a SQLite transaction without a journal, `transaction` has its `file`, and `from` and `to` for a diff; with `limit`, `from` is null |
+        | `commit` | `index`, `time`, `writers`, `bytes`, and `text` for people. `tables` has counts of rows, in a volume with their `file`. `files` has up to 100 of `path` and `change`. `is_itemized` is false if `text` says more, such as a schema change. If the commit is part of a SQLite transaction without a journal, `transaction` has its `file`, and `from` and `to` of the writes between two pauses; with `limit`, `from` is null |
         | `progress` | `step`, `done`, and `total`, which is 0 if it is unknown |
         | `note` | `text`, which the user should read |
         | `end` | none |

@@ -7,13 +7,10 @@ namespace quorate {
 std::shared_ptr<SplitTransactions::Transaction> SplitTransactions::follow(
     const LoggedCommit& commit, const diff::CommitEffects::BareWrite& write) {
   std::shared_ptr<Transaction>& open = open_[write.file];
-  if (open && open->is_committing && (write.moves_change_counter || write.offset < open->offset))
-    std::exchange(open, nullptr)->has_ended = true;
   if (!open) open = std::make_shared<Transaction>(Transaction{.span = {.first = commit.index}});
   open->span.last = commit.index;
   open->time_us = commit.time_us;
-  open->offset = write.offset;
-  open->is_committing |= write.moves_change_counter;
+  open->is_split |= !write.moves_change_counter;
   return open;
 }
 
@@ -37,7 +34,7 @@ void SplitTransactions::finish() {
 
 void SplitTransactions::pass_on_first() {
   auto& [commit, transaction] = held_.front();
-  if (transaction && transaction->span.first != transaction->span.last)
+  if (transaction && transaction->is_split && transaction->span.first != transaction->span.last)
     commit.transaction = transaction->span;
   sink_(commit);
   held_.pop_front();

@@ -1,6 +1,6 @@
 // With journal_mode OFF or MEMORY, a transaction reaches a volume in many commits, and nothing
-// marks its end. This guesses which belong together: SQLite spills pages in any order, then moves
-// its change counter, and then writes the other pages in ascending order.
+// marks its end: the pages that the next one spills look like its last ones. So only a pause
+// separates them, and a span may have several transactions.
 #pragma once
 
 #include <cstdint>
@@ -28,10 +28,10 @@ class SplitTransactions {
  private:
   struct Transaction {
     LoggedCommit::Span span;
-    // These two are of its last write.
+    // Of its last write.
     std::int64_t time_us = 0;
-    std::uint64_t offset = 0;
-    bool is_committing = false;
+    // If a journal comes and goes within each commit, all move the change counter.
+    bool is_split = false;
     bool has_ended = false;
   };
   struct Held {

@@ -3,6 +3,7 @@
 import contextlib
 import re
 import subprocess
+import time
 
 import pytest
 from diffs import Place, backed_up_node
@@ -81,10 +82,12 @@ def test_an_open_transaction_does_not_show(volume, mode):
 @pytest.mark.parametrize("pages", [5, 2000])
 def test_the_hint_names_all_commits_of_a_transaction_without_a_journal(volume, pages):
     volume.sqlite(ORDERS.replace("wal", "delete") + "CREATE INDEX by_total ON orders (total);")
-    volume.sqlite(f"PRAGMA journal_mode = memory; PRAGMA cache_size = {pages}; DELETE FROM orders WHERE id = 2000;"
-                  "DELETE FROM orders WHERE id % 2; UPDATE orders SET customer = 'later' WHERE id = 2;")
+    memory = f"PRAGMA journal_mode = memory; PRAGMA cache_size = {pages};"
+    volume.sqlite(f"{memory} DELETE FROM orders WHERE id = 2000")
+    time.sleep(1.1)
+    volume.sqlite(f"{memory} UPDATE orders SET customer = 'before' WHERE id = 2; DELETE FROM orders WHERE id % 2")
     hint = volume.run("log", "--deleted").stderr.split(f"db diff {volume.name}")[1].splitlines()[0].split()
-    assert volume.run("diff", *hint, "--limit", 0).stdout == "orders: 1000 deleted\n"
+    assert volume.run("diff", *hint, "--limit", 0).stdout == "orders: 1 changed, 1000 deleted\n"
 
 
 def test_commits_with_blank_checksums_count(volume):

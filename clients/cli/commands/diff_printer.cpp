@@ -83,7 +83,8 @@ std::string hint_for(const JsonTree& commit, const std::string& database) {
   return "The file has no journal, so one transaction spans several commits. " +
          (span.at("from").is_null()
               ? "Without --limit, the log names their range."
-              : "The last seems to be: " + command(span.at("from"), span.at("to")));
+              : "These are without a pause, and may have other transactions too: " +
+                    command(span.at("from"), span.at("to")));
 }
 
 }  // namespace

@@ -142,16 +142,13 @@ class VolumeCommitWatch final : public CommitWatch {
 
   void note_bare_write(const PathEnd& name, const InnerDatabase& later,
                        const WrittenRanges& written, CommitEffects& effects) {
-    const auto ranges = written.find(later.inode().id);
-    if (ranges == written.end()) return;
+    if (!written.contains(later.inode().id)) return;
     const std::optional<std::uint32_t> is = later.bare_change_counter();
     const std::optional<std::uint32_t> was =
         is ? InnerDatabase(before_, name).bare_change_counter() : is;
-    if (!was) return;
-    effects.bare_writes.push_back(
-        {.file = names_.path_of(name),
-         .offset = std::ranges::min(ranges->second, {}, &ByteRange::begin).begin,
-         .moves_change_counter = was != is});
+    if (was)
+      effects.bare_writes.push_back(
+          {.file = names_.path_of(name), .moves_change_counter = was != is});
   }
 
   void count_rows(const PathEnd& name, const WrittenRanges& written, CommitEffects& effects) {
