@@ -145,7 +145,7 @@ def test_renamed_files_do_not_bury_a_deleted_one(volume):
 
 
 def test_a_name_alone_does_not_make_a_file_sqlites(volume):
-    texts = ["travel", "travel-journal", "berlin-wal", "notes-shm"]
+    texts = ["travel", "travel-journal", "berlin-wal", "notes-shm", "a-wal-shm"]
     volume.host.shell(f"for f in {' '.join(texts)}; do echo $f > $f; done; sqlite3 a-wal 'CREATE TABLE t AS SELECT 1'")
     volume.sqlite(ORDERS + "PRAGMA journal_mode = delete; UPDATE orders SET total = 0;")
     volume.host.shell(f"sqlite3 a-wal 'DELETE FROM t'; rm {' '.join(texts[::-1])}")

@@ -20,13 +20,10 @@ bool is_side_file(VolumeImage& image, const PathEnd& name) {
   const InodeRow file = image.find(name);
   if (!S_ISREG(file.mode)) return false;
   const std::string header = image.read(file, 0, kWalHeaderBytes);
-  if (has_sqlite_magic(header)) return false;
-  const InnerDatabase database(image, {name.directory, name.name.substr(0, name.name.rfind('-'))});
-  if (database.is_sqlite()) return true;
-  // The database may be encrypted, still empty, or deleted already.
+  const InodeRow database = image.find({name.directory, name.name.substr(0, name.name.rfind('-'))});
   constexpr std::string_view kIndexVersion = "\x18\xE2\x2D";
   const bool is_blank = header.substr(0, 8).find_first_not_of('\0') == std::string::npos;
-  return (is_blank && database.inode().id != 0) || header.starts_with(kIndexVersion) ||
+  return (is_blank && database.id != 0) || header.starts_with(kIndexVersion) ||
          read_journal_header(image, file) || WalScan::begin(image, file);
 }
 
