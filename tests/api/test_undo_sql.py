@@ -113,6 +113,31 @@ def test_rows_that_a_trigger_keeps_out_of_an_index_stay_out(create):
     assert club.rows("SELECT rowid FROM search WHERE search MATCH 'x'") == [[1], [3]]
 
 
+@pytest.mark.parametrize(("index", "adding", "removing", "direct"), [
+    ("fts5 (mail, content = member)", "(rowid, mail) VALUES (new.id, new.mail)",
+     "INSERT INTO search (search, rowid, mail) VALUES ('delete', old.id, old.mail)",
+     "INSERT INTO search (search) VALUES ('delete-all')"),
+    ("rtree (id, x, y)", "VALUES (new.id, 0, 0)", "DELETE FROM search WHERE id = old.id", "DELETE FROM search")])
+def test_triggers_do_not_stand_in_for_a_direct_write_to_a_virtual_table(create, index, adding, removing, direct):
+    club = create(MEMBERS[0], f"CREATE VIRTUAL TABLE search USING {index}",
+                  f"CREATE TRIGGER added AFTER INSERT ON member BEGIN INSERT INTO search {adding}; END",
+                  f"CREATE TRIGGER gone AFTER DELETE ON member BEGIN {removing}; END", MEMBERS[1])
+    club.write("DELETE FROM member WHERE id = 1")
+    assert ("what its triggers compute" in undo(club).stderr) == index.startswith("rtree")
+    club.write(direct)
+    if index.startswith("rtree"):
+        assert "search" in undo(club).stderr and undo(club).stdout == ""
+    else:
+        club.execute(undo(club).stdout)
+        assert club.rows("SELECT rowid FROM search WHERE search MATCH 'x'") == [[1], [2], [3]]
+
+
+def test_keys_that_the_mistake_may_have_changed_are_named(create):
+    club = create(*MEMBERS)
+    club.write("UPDATE member SET id = id - 1")
+    assert "has changed keys of member" in undo(club).stderr
+
+
 def test_values_and_names_stay_data(create, tmp_path):
     table = '"x\'; DROP TABLE member; --"'
     odd = create(*MEMBERS, f"CREATE TABLE {table} (v) -- ;\n",

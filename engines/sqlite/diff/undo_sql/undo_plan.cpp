@@ -7,6 +7,7 @@
 #include <iterator>
 #include <utility>
 
+#include "engines/sqlite/base/statement_text.hpp"
 #include "engines/sqlite/diff/renumbered_rows.hpp"
 #include "engines/sqlite/diff/reversal/exact_literal.hpp"
 #include "engines/sqlite/diff/undo_sql/absent_parents.hpp"
@@ -209,6 +210,20 @@ class UndoPlanner {
     for (const std::string& name : plan_.rebuilt)
       notes.push_back("The SQL rebuilds the full-text index " + name + " from all of its rows.");
     std::ranges::move(note_derived_values(later_, plan_.tables), std::back_inserter(notes));
+    for (const auto& [name, upkeep] : upkeeps_) {
+      if (upkeep == VirtualTable::Upkeep::triggers &&
+          content_of(earlier_.find(name)->object.sql).empty())
+        notes.push_back("The SQL gives " + name +
+                        " what its triggers compute. Values that the application has written there "
+                        "itself do not come back.");
+    }
+    for (const ReversedTable& table : plan_.tables) {
+      if (table.rows.inserted != 0 && table.rows.deleted != 0 &&
+          !plan_.text_tables.contains(table.difference->name))
+        notes.push_back("If the mistake has changed keys of " + table.difference->name +
+                        ", a later edit stays with the key instead of the row, and a row that is "
+                        "left exists twice.");
+    }
     if (!unchosen_.empty()) {
       notes.push_back(fmt::format("These tables have changed too, and are not reversed: {}.",
                                   fmt::join(unchosen_, ", ")));

@@ -165,6 +165,21 @@ bool VirtualTable::indexes_changed_column() const {
          std::ranges::any_of(arguments_of_module(table_.object.sql).columns, may_have_changed);
 }
 
+// Then the mistake has also written to it directly. These tables have a row for each of its own.
+bool VirtualTable::has_more_changes_than_feeders() const {
+  RowCounts fed;
+  for (const Feeder& feeder : feeders_) {
+    fed.inserted += feeder.table.rows.inserted + feeder.table.rows.changed;
+    fed.deleted += feeder.table.rows.deleted + feeder.table.rows.changed;
+  }
+  return std::ranges::any_of(comparison_.tables(), [&](const TableDifference& each) {
+    if (each.name != table_.listed.name + "_docsize" && each.name != table_.listed.name + "_rowid")
+      return false;
+    const RowCounts rows = each.count();
+    return rows.inserted > fed.inserted || rows.deleted > fed.deleted;
+  });
+}
+
 VirtualTable::Upkeep VirtualTable::upkeep() const {
   if (!text_columns_.empty()) return Upkeep::rows;
   const auto any_trigger = [this](const auto& holds) {
@@ -175,7 +190,7 @@ VirtualTable::Upkeep VirtualTable::upkeep() const {
   const bool feeds_content =
       content_ == nullptr ||
       std::ranges::any_of(feeders_, [this](const Feeder& each) { return &each.table == content_; });
-  if (!is_dropped_ && !feeders_.empty() && feeds_content &&
+  if (!is_dropped_ && !feeders_.empty() && feeds_content && !has_more_changes_than_feeders() &&
       std::ranges::all_of(feeders_, std::bind_front(&VirtualTable::follows_its_triggers, this)))
     return Upkeep::triggers;
   if (!has_changed_ && feeders_.empty() && !indexes_changed_column()) return Upkeep::none;

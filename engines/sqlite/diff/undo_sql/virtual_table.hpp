@@ -47,6 +47,7 @@ class VirtualTable {
   void find_feeders(const ReversedTable& table);
   bool follows_its_triggers(const Feeder& feeder) const;
   bool indexes_changed_column() const;
+  bool has_more_changes_than_feeders() const;
 
   const StateComparison& comparison_;
   const ImageSchema::Table& table_;
