@@ -46,6 +46,8 @@ def test_the_stock_is_not_lowered_twice(create):
     done = run_in(shop, script.stdout)
     print(shop.run("db", "log", shop.name, "--deleted").stdout, script.stderr, done.stdout, done.stderr, sep="")
     assert shop.rows("SELECT stock, count(*) FROM item, sale") == [[70, 2]] and shop.rows(SCHEMA) == schema
+    logged = shop.run("db", "log", shop.name, "--limit", 1).stdout
+    assert len(logged) < 1_000 and logged.endswith("sale: 2 inserted\n")
     shop.write("INSERT INTO sale (item, amount) VALUES (1, 5)")
     assert shop.rows("SELECT stock FROM item") == [[65]]
     assert run_in(shop, script.stdout).returncode != 0 and shop.rows("SELECT count(*) FROM sale") == [[3]]

@@ -32,13 +32,24 @@ std::string diff_value_text(const JsonTree& value) {
   return text.size() > kMaxShownBytes ? text.substr(0, kMaxShownBytes) + "…" : text;
 }
 
+// A script may have hundreds of definitions. The counts of rows follow them.
+std::string without_middle(const std::string& text) {
+  constexpr std::size_t kKeptBytes = 400;
+  if (text.size() <= 3 * kKeptBytes) return text;
+  const std::size_t first = text.rfind(' ', kKeptBytes);
+  const std::size_t last = text.find(' ', text.size() - kKeptBytes);
+  if (first == std::string::npos || last == std::string::npos) return text;
+  return text.substr(0, first) + " …" + text.substr(last);
+}
+
 std::string logged_commit_text(const JsonTree& line) {
   std::string writers;
   for (const JsonTree& each : line.at("writers"))
     writers += (writers.empty() ? "" : ", ") + printable_field(each);
   return fmt::format("{}  index {}  {}  {:>9}  {}\n", printable_field(line.at("time")),
                      line.at("index").dump(), writers.empty() ? "-" : writers,
-                     rounded_size(line.at("bytes")), printable_field(line.at("text")));
+                     rounded_size(line.at("bytes")),
+                     without_middle(printable_field(line.at("text"))));
 }
 
 std::string changed_file_text(const JsonTree& line) {
