@@ -72,6 +72,12 @@ enum class VolumeRule : std::uint8_t {
   // A write to a database without a live journal or WAL.
   wait_at_bare_database,
 
+  // --- with `--sync fsync`, in place of those at any close, truncation and change of names ---
+
+  wait_at_journal_removal,
+  // Of a journal or a database.
+  wait_at_sqlite_truncation,
+
   // --- the owner ---
 
   // The command starts after a linearizable catch-up that follows the takeover,

@@ -60,9 +60,10 @@ def modes_of(build):
     return [mode for mode in MODES if not (build in CIPHERS and mode[0] in ("memory", "off") and mode[2] == "off")]
 
 
+@pytest.mark.parametrize("sync", ["commit", "fsync"])
 @pytest.mark.parametrize("build", PROGRAMS)
-def test_every_mode_keeps_its_commits(cluster, host, connect, tmp_path, build):
-    first = host(*flags_of(build))
+def test_every_mode_keeps_its_commits(cluster, host, connect, tmp_path, build, sync):
+    first = host("--sync", sync, *flags_of(build))
     unsent = Unsent(cluster, first, connect)
     writer = connect(tmp_path / "main.db", program=PROGRAMS[build])
     for journal, locking, synchronous in modes_of(build):

@@ -14,7 +14,8 @@ from volume_chaos_phase import VolumePhase
 
 
 def test_nothing_is_lost_under_faults(tmp_path):
-    counts, violations = run(tmp_path, 24, seed=1, phases=[("commit", "quorum"), ("response", "dual_write")])
+    counts, violations = run(tmp_path, 30, seed=1,
+                             phases=[("commit", "quorum"), ("fsync", "quorum"), ("response", "dual_write")])
     assert violations == []
     assert counts["takeovers"] >= 2
 

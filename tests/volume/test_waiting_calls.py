@@ -47,6 +47,23 @@ def test_these_calls_return_once_the_cluster_has_them(cluster, host, connect):
     assert wait_until(leaves_something_unsent, PATIENCE_S)
 
 
+def test_with_sync_fsync_only_flushes_wait(cluster, host, connect):
+    owner = host("--sync", "fsync")
+    unsent, application = Unsent(cluster, owner, connect), interpreter(connect, owner)
+    flushing = [call for call in WAITING if any(word in call for word in ("sync(", "O_SYNC", "flush", "unknown"))]
+    for call in flushing:
+        application.run(f"open('earlier', 'a').write('x'); {call}")
+        assert unsent.count() == 0, call
+    for node in cluster:
+        node.pause()
+    application.run(*(call for call in WAITING if call not in flushing))
+    application.send("os.fsync(f)")
+    assert not application.has_result(0.2)
+    for node in cluster:
+        node.resume()
+    assert application.result() == []
+
+
 def test_held_calls_ignore_signals_and_do_not_hold_others(cluster, host, connect):
     owner = host()
     database = connect(owner / "app.db")

@@ -1,5 +1,6 @@
 """uploads_application.py DIR [ADDRESS PORT JOURNALS]: the application of the chaos. It stores each upload as a file, a
-line of an open log and a row, and never syncs. With DIR alone, it prints the ledgers and the damage as JSON.
+line of an open log and a row, and never syncs, but for a removed file if SYNC is "fsync". With DIR alone, it prints the
+ledgers and the damage as JSON.
 
 A request is a line "add|remove LEDGER KEY". Its response is "LIFE N": the time at which this process began, and the
 number of the new row."""
@@ -69,6 +70,8 @@ class Store:
     def remove(self, ledger, key):
         number = self.insert("remove", ledger, key)
         (self.root / "uploads" / key).unlink()
+        if os.environ.get("SYNC") == "fsync":
+            os.fsync(self.log)
         return number
 
     def rows(self, ledger):

@@ -19,7 +19,7 @@ from chaos_run import make_cluster, print_summary
 from volume_chaos_faults import Faults
 from volume_chaos_phase import VolumePhase
 
-SYNC_MODES, CLUSTER_MODES = ["commit", "response"], ["quorum", "dual_write"]
+SYNC_MODES, CLUSTER_MODES = ["commit", "fsync", "response"], ["quorum", "dual_write"]
 LONGEST_PHASE_S = 180
 RATE = 10
 

@@ -28,7 +28,7 @@ class SupervisedHost(Host):
             flags = (*flags, "--health", "http://{}:{}/".format(*listening))
         command = [*(WITH_OWN_SQLITE if has_own_sqlite else []), *APPLICATION, "{dir}", *listening, folder]
         super().__init__(urls_of(cluster), folder, name, folder.name, "--sync", sync, *flags, command=command,
-                         lease_ms=lease_ms, prefix=cluster.network.command_prefix(name), **variables)
+                         lease_ms=lease_ms, prefix=cluster.network.command_prefix(name), SYNC=sync, **variables)
         self.clients, self.violations, self.expected_codes = [], [], set()
 
     def start_clients(self, rng, rate):

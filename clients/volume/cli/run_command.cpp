@@ -72,7 +72,7 @@ std::vector<std::string> arguments_of_service(const RunFlags& flags) {
       "--stop-signal=" + std::to_string(supervision.stop_signal));
   if (supervision.stop_timeout)
     words.push_back("--stop-timeout=" + std::to_string(supervision.stop_timeout->count()) + "ms");
-  add(!host.calls_wait, "--sync=" + flags.sync);
+  add(host.sync != volume::SyncMode::commit, "--sync=" + flags.sync);
   for (const std::string& port : flags.ports) words.push_back("--port=" + port);
   add(host.relay.has_proxy_protocol, "--proxy-protocol");
   for (const std::string& pattern : host.local_patterns) words.push_back("--local=" + pattern);
@@ -105,17 +105,22 @@ Result<void> prepare_workload(RunFlags& flags) {
   return volume::check_compose_host(!is_under_systemd && !volume::is_restarted_host());
 }
 
+std::map<std::string, volume::SyncMode> sync_modes() {
+  using enum volume::SyncMode;
+  return {{"commit", commit}, {"fsync", fsync}, {"response", response}};
+}
+
 int run_as_host(RunFlags& flags) {
   volume::HostOptions& options = flags.host;
   options.directory = flags.directory;
   options.cache = flags.cache;
   options.lease = mount::Millis(flags.lease_ms);
-  options.calls_wait = flags.sync == "commit";
+  options.sync = sync_modes().at(flags.sync);
   if (!check_name_is_mountable(options.name))
     return report_failure("The database main cannot be a volume. Choose another name.");
   if (!paths_in_urls(flags.server.options.url).empty())
     return report_failure("A volume needs URLs without /db/.");
-  if (!options.calls_wait && flags.ports.empty()) {
+  if (options.sync == volume::SyncMode::response && flags.ports.empty()) {
     return report_failure(
         "--sync response requires --port PUBLIC:PRIVATE. Otherwise, nothing would wait for a "
         "commit.");
@@ -138,10 +143,11 @@ void add_sync_options(CLI::App& command, RunFlags& flags) {
       .add_option(
           "--sync", flags.sync,
           "What waits for the cluster. commit: SQLite's commits, fsync, closing a written file, "
-          "and changes of names. response: only the responses that pass through --port.")
-      ->type_name("commit|response")
+          "and changes of names. fsync: only SQLite's commits and fsync. response: only the "
+          "responses that pass through --port.")
+      ->type_name("commit|fsync|response")
       ->default_str(flags.sync)
-      ->check(CLI::IsMember({"commit", "response"}).description(""));
+      ->check(CLI::IsMember(sync_modes()).description(""));
   CLI::Option* const port =
       command
           .add_option(

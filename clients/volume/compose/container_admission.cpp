@@ -95,7 +95,7 @@ void ContainerAdmission::refuse_unfenced(const std::vector<Container>& container
 }
 
 Result<void> ContainerAdmission::admit(const Container& container, ProjectRecord& record) const {
-  if (!host_.calls_wait && container.is_exposed) {
+  if (host_.sync == SyncMode::response && container.is_exposed) {
     return fail(ErrorCode::precondition_failed,
                 "Clients could reach the service " + container.service +
                     " past the relay. With --sync response, publish ports only on 127.0.0.1, and "

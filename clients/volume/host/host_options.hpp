@@ -11,6 +11,7 @@
 #include "clients/volume/host/exit_log.hpp"
 #include "clients/volume/host/failure_streak.hpp"
 #include "clients/volume/host/response_relay.hpp"
+#include "clients/volume/kernel/sync_mode.hpp"
 
 namespace quorate::volume {
 
@@ -33,8 +34,7 @@ struct HostOptions {
   // See ImportOptions.
   std::function<Result<void>(const std::filesystem::path& directory, const ClaimImport& claim)>
       gather = {};
-  // False with `--sync response`.
-  bool calls_wait = true;
+  SyncMode sync = SyncMode::commit;
   RelayOptions relay = {};
   std::vector<std::string> local_patterns = {};
   // Empty to mount only.

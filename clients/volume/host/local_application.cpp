@@ -109,7 +109,7 @@ Result<void> LocalApplication::start(VolumeTree& tree, Shipper& shipper, Respons
     const MutexLock lock(relay_mutex_);
     relay_ = std::move(*relay);
   }
-  calls_.emplace(tree, shipper, options_.calls_wait);
+  calls_.emplace(tree, shipper, options_.sync);
   if (auto mounted = mount_.start(options_.directory, *calls_); !mounted) return mounted;
   is_mounted_ = true;
   if (auto started = helper_.start(options_.directory); !started) return started;

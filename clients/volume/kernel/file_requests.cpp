@@ -39,8 +39,9 @@ void serve_write(fuse_req_t request, fuse_ino_t, const char* bytes, std::size_t 
 void serve_fsync(fuse_req_t request, fuse_ino_t inode, int, fuse_file_info*) {
   VolumeCalls& calls = calls_of(request);
   // After ENOSYS, the kernel reports success by itself, once it has written mappings back.
-  reply_done(request, calls.waits() ? calls.sync(inode, fuse_req_ctx(request)->pid)
-                                    : std::unexpected(ENOSYS));
+  reply_done(request, calls.mode() != SyncMode::response
+                          ? calls.sync(inode, fuse_req_ctx(request)->pid)
+                          : std::unexpected(ENOSYS));
 }
 
 }  // namespace
@@ -70,7 +71,8 @@ void add_file_requests(fuse_lowlevel_ops& operations) {
   };
   operations.flush = [](fuse_req_t request, fuse_ino_t, fuse_file_info* info) {
     VolumeCalls& calls = calls_of(request);
-    reply_done(request, calls.waits() ? calls.flush(handle_in(info)) : std::unexpected(ENOSYS));
+    reply_done(request, calls.mode() == SyncMode::commit ? calls.flush(handle_in(info))
+                                                         : std::unexpected(ENOSYS));
   };
   operations.release = [](fuse_req_t request, fuse_ino_t, fuse_file_info* info) {
     calls_of(request).release(std::unique_ptr<FileHandle>(&handle_in(info)));

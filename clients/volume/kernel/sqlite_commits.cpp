@@ -151,6 +151,15 @@ bool SqliteCommits::is_unfinished_journal(InodeId inode) {
   return is_begun_journal(header_of(*journal).value_or(""));
 }
 
+bool SqliteCommits::may_commit_by_truncation(InodeId inode) {
+  const std::shared_ptr<WatchedFile> file = find(inode);
+  if (!file || file->reading_uses == 0) return false;
+  if (tree_.name_of(inode).value_or(FileName{}).name.ends_with(kRollbackSuffix)) return true;
+  const MutexLock lock(file->mutex);
+  const OrErrno<std::string> header = header_of(*file);
+  return !header || is_live_journal(*header) || header->starts_with(kDatabaseMagic);
+}
+
 std::shared_ptr<WatchedFile> SqliteCommits::find_journal(InodeId inode) {
   const std::optional<FileName> file = tree_.name_of(inode);
   if (!file) return nullptr;

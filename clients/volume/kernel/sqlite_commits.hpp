@@ -51,6 +51,8 @@ class SqliteCommits {
   JournalStage stage_of(InodeId inode);
   // Whether it is a begun journal beside a database that is in use. It may be a copy.
   bool is_unfinished_journal(InodeId inode);
+  // That holds for a journal, and for a database that shrinks without one. Ask before the change.
+  bool may_commit_by_truncation(InodeId inode);
 
  private:
   struct OpenFile {

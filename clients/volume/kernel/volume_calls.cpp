@@ -3,6 +3,9 @@
 #include <fcntl.h>
 #include <unistd.h>
 
+#include "clients/volume/kernel/rollback_journal.hpp"
+#include "clients/volume/tree/super_journal_name.hpp"
+
 namespace quorate::volume {
 namespace {
 
@@ -20,14 +23,22 @@ bool only_repeats_owner(VolumeTree& tree, InodeId inode, const StatusChange& cha
 
 template <typename Value>
 OrErrno<Value> VolumeCalls::settle(OrErrno<Value> outcome, bool must_wait) {
-  if (outcome && must_wait && waits_ && !shipper_.wait_for_all())
+  if (outcome && must_wait && mode_ != SyncMode::response && !shipper_.wait_for_all())
     return std::unexpected(kNeverCommitted);
   return outcome;
 }
 
+bool VolumeCalls::applies(VolumeRule rule) const {
+  using enum VolumeRule;
+  const bool is_of_any_file =
+      rule == wait_at_close || rule == wait_at_truncate || rule == wait_at_names;
+  if (mode_ == SyncMode::fsync) return obeys(rule) && !is_of_any_file;
+  return obeys(rule) && mode_ == SyncMode::commit && (is_of_any_file || rule == wait_at_fsync);
+}
+
 // A file without names may still have one in the cluster.
 bool VolumeCalls::is_due(VolumeRule rule, InodeId inode) {
-  return obeys(rule) && (!tree_.is_local(inode) || !tree_.name_of(inode));
+  return applies(rule) && (!tree_.is_local(inode) || !tree_.name_of(inode));
 }
 
 bool VolumeCalls::is_replicated(InodeId directory, std::string_view name) {
@@ -148,32 +159,37 @@ OrErrno<struct stat> VolumeCalls::link(InodeId inode, InodeId directory, std::st
 }
 
 OrErrno<void> VolumeCalls::unlink(InodeId directory, std::string_view name) {
-  const bool must_wait = is_replicated(directory, name) && obeys(VolumeRule::wait_at_names);
+  const bool may_commit = name.ends_with(kRollbackSuffix) || is_super_journal_name(name);
+  const bool must_wait = (applies(VolumeRule::wait_at_names) ||
+                          (may_commit && applies(VolumeRule::wait_at_journal_removal))) &&
+                         is_replicated(directory, name);
   return settle(tree_.unlink(directory, name), must_wait);
 }
 
 OrErrno<void> VolumeCalls::remove_directory(InodeId directory, std::string_view name) {
-  return settle(tree_.remove_directory(directory, name), obeys(VolumeRule::wait_at_names));
+  return settle(tree_.remove_directory(directory, name), applies(VolumeRule::wait_at_names));
 }
 
 OrErrno<void> VolumeCalls::rename(InodeId directory, std::string_view name, InodeId new_directory,
                                   std::string_view new_name, unsigned flags) {
   const auto is_either_replicated = [&] {
-    return is_replicated(directory, name) || is_replicated(new_directory, new_name);
+    return applies(VolumeRule::wait_at_names) &&
+           (is_replicated(directory, name) || is_replicated(new_directory, new_name));
   };
   const bool was_replicated = is_either_replicated();
   const OrErrno<void> done = tree_.rename(directory, name, new_directory, new_name, flags);
-  return settle(done,
-                (was_replicated || is_either_replicated()) && obeys(VolumeRule::wait_at_names));
+  return settle(done, was_replicated || is_either_replicated());
 }
 
 OrErrno<struct stat> VolumeCalls::change_status(InodeId inode, const StatusChange& change) {
   if (only_repeats_owner(tree_, inode, change)) return tree_.change_status(inode, change);
+  const bool may_commit = change.size && is_due(VolumeRule::wait_at_sqlite_truncation, inode) &&
+                          sqlite_.may_commit_by_truncation(inode);
   const OrErrno<struct stat> changed = tree_.change_status(inode, change);
   if (change.size) sqlite_.note_change(inode);
-  return settle(
-      changed,
-      is_due(change.size ? VolumeRule::wait_at_truncate : VolumeRule::wait_at_names, inode));
+  return settle(changed, may_commit || is_due(change.size ? VolumeRule::wait_at_truncate
+                                                          : VolumeRule::wait_at_names,
+                                              inode));
 }
 
 OrErrno<void> VolumeCalls::set_attribute(InodeId inode, const std::string& name,

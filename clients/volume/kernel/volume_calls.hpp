@@ -1,4 +1,4 @@
-// Makes an application's changes in the tree, and waits for the cluster where `--sync commit`
+// Makes an application's changes in the tree, and waits for the cluster where its SyncMode
 // promises that. Calls that change nothing go to the tree itself.
 //
 // Threads: any, but one at a time changes the bytes of a file, as the kernel ensures.
@@ -10,6 +10,7 @@
 #include <memory>
 
 #include "clients/volume/kernel/sqlite_commits.hpp"
+#include "clients/volume/kernel/sync_mode.hpp"
 #include "clients/volume/sync/shipper.hpp"
 #include "core/util/checked_mutex.hpp"
 #include "core/volumes/volume_rules.hpp"
@@ -32,12 +33,11 @@ struct FileHandle {
 
 class VolumeCalls {
  public:
-  // With `waits` false, for `--sync response`, no call waits for its commit.
-  VolumeCalls(VolumeTree& tree, Shipper& shipper, bool waits)
-      : tree_(tree), shipper_(shipper), waits_(waits), sqlite_(tree) {}
+  VolumeCalls(VolumeTree& tree, Shipper& shipper, SyncMode mode)
+      : tree_(tree), shipper_(shipper), mode_(mode), sqlite_(tree) {}
 
   VolumeTree& tree() { return tree_; }
-  bool waits() const { return waits_; }
+  SyncMode mode() const { return mode_; }
 
   // The tree is no longer the volume's, so the kernel gets nothing more to cache.
   void retire() { is_retired_ = true; }
@@ -76,13 +76,14 @@ class VolumeCalls {
   // Returns the outcome, after waiting if that is due and the call has succeeded.
   template <typename Value>
   OrErrno<Value> settle(OrErrno<Value> outcome, bool must_wait);
+  bool applies(VolumeRule rule) const;
   bool is_due(VolumeRule rule, InodeId inode);
   bool only_orders_writes(InodeId inode, std::uint32_t thread) EXCLUDES(mutex_);
   bool is_replicated(InodeId directory, std::string_view name);
 
   VolumeTree& tree_;
   Shipper& shipper_;
-  const bool waits_;
+  const SyncMode mode_;
   SqliteCommits sqlite_;
   // The kernel writes a mapping back through any handle of its file, so these count for all.
   std::atomic<std::uint64_t> write_backs_ = 0;

@@ -44,12 +44,12 @@ void write_and_sync(Worker& worker, OpenFile& file) {
 void write_and_close(Worker& worker, OpenFile& file) {
   scribble(worker, file);
   worker.must([&] { return worker.calls.flush(*file.handle); });
-  worker.acknowledge();
+  worker.acknowledge_unflushed();
 }
 
 void change_size(Worker& worker, OpenFile& file) {
   worker.truncate(file, random().chance(300) ? 0 : random().between(0, kUsualBytes));
-  worker.acknowledge();
+  worker.acknowledge_unflushed();
 }
 
 void exceed_limit(Worker& worker, OpenFile& file) {
@@ -67,7 +67,7 @@ void change_metadata(Worker& worker, OpenFile& file) {
     worker.must(
         [&] { return worker.calls.set_attribute(inode, kModelAttribute, model.attribute, 0); });
   }
-  worker.acknowledge();
+  worker.acknowledge_unflushed();
 }
 
 // The file may lose its last name, and is written nevertheless.
@@ -80,7 +80,7 @@ void link_or_unlink(Worker& worker, OpenFile& file) {
   } else {
     worker.must([&] { return worker.calls.unlink(kRootInode, name); });
   }
-  worker.acknowledge();
+  worker.acknowledge_unflushed();
   write_and_read(worker, file);
 }
 
@@ -93,7 +93,7 @@ void replace_file(Worker& worker) {
   worker.files.erase(draft);
   worker.files[name] = file.model;
   worker.must([&] { return worker.calls.rename(kRootInode, draft, kRootInode, name); });
-  worker.acknowledge();
+  worker.acknowledge_unflushed();
   worker.release(file);
 }
 
@@ -112,7 +112,7 @@ void toggle_directory_or_link(Worker& worker) {
   } else {
     worker.must([&] { return worker.calls.remove_directory(kRootInode, name); });
   }
-  worker.acknowledge();
+  worker.acknowledge_unflushed();
 }
 
 // The hole has more blocks than its commit collects. That is costly, and so it is rare.
@@ -126,7 +126,7 @@ void punch_large_hole(Worker& worker) {
   file.model->write(offset, std::string(kHoleBytes, '\0'));
   constexpr int kMode = FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE;
   worker.must([&] { return worker.calls.allocate(*file.handle, kMode, offset, kHoleBytes); });
-  worker.acknowledge();
+  worker.acknowledge_unflushed();
   worker.truncate(file, 2 * kUsualBytes);
   worker.release(file);
 }

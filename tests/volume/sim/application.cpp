@@ -16,7 +16,7 @@ Result<void> Application::start(VolumeTree& tree, Shipper& shipper, ResponseGate
                                 std::function<std::chrono::milliseconds()> time_left) {
   announce("The command starts.");
   start_ = ++stage_.starts;
-  calls_.emplace(tree, shipper, stage_.plan.calls_wait);
+  calls_.emplace(tree, shipper, stage_.plan.sync);
   gate_.emplace(gate);
   time_left_ = std::move(time_left);
   Process::current().spawn([this, epoch = shipper.state().epoch] { begin(epoch); });
@@ -61,7 +61,7 @@ void Application::proceed() {
 }
 
 void Application::acknowledge(std::size_t thread) {
-  if (!stage_.plan.calls_wait) {
+  if (stage_.plan.sync == SyncMode::response) {
     // The relay may be slow, and is not frozen with the command.
     if (random().chance(200)) sleep_us(random().between(0, 500 * kMs));
     // Some threads expect others to share their commit, often in vain.

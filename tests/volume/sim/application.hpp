@@ -52,7 +52,7 @@ class Application final : public HostedApplication {
   VolumeCalls& calls() { return *calls_; }
   Life& life() { return *life_; }
   void proceed();
-  // Follows a call that waits with `--sync commit`. Otherwise, it sends a response.
+  // Follows a call that waits. With `--sync response`, it sends a response.
   void acknowledge(std::size_t thread);
 
   template <typename Value>

@@ -14,15 +14,13 @@ struct Control {
   std::string_view action;
   // Where the search begins. If `--controls` finds a seed only after others, store that one.
   std::uint64_t first_seed;
+  SyncMode sync = SyncMode::commit;
 
   bool suits(std::uint64_t seed) const {
     const Plan plan(seed);
     if (action.empty()) return plan.lasting_fault == fault;
-    const bool is_of_relay =
-        rule == VolumeRule::hold_responses || rule == VolumeRule::respond_under_lease;
     return plan.faults == std::set{fault} && plan.actions == std::set{action} &&
-           plan.calls_wait != is_of_relay &&
-           (plan.tombstones_expire || rule != VolumeRule::restart_at_horizon);
+           plan.sync == sync && (plan.tombstones_expire || rule != VolumeRule::restart_at_horizon);
   }
 
   void set_broken(bool is_broken) const {
@@ -62,14 +60,19 @@ constexpr auto kControls = std::to_array<Control>({
      16777},
     {VolumeRule::wait_at_bare_database, "wait_at_bare_database", "killed host", "bare database",
      11255},
+    {VolumeRule::wait_at_journal_removal, "wait_at_journal_removal", "killed host", "journal", 1,
+     SyncMode::fsync},
+    {VolumeRule::wait_at_sqlite_truncation, "wait_at_sqlite_truncation", "killed host", "journal",
+     2, SyncMode::fsync},
     {VolumeRule::catch_up_first, "catch_up_first", "stranger", "write", 22392},
     {VolumeRule::mend_wal, "mend_wal", "killed host", "blank frame", 5749},
     {VolumeRule::settle_super_journals, "settle_super_journals", "killed host", "journal", 16777},
     {VolumeRule::freeze_in_time, "freeze_in_time", "host cut off", "write", 2227},
     {VolumeRule::commit_before_thaw, "commit_before_thaw", "stalled takeover", "write", 53049},
     {VolumeRule::ship_before_release, "ship_before_release", "move", "write", 1102},
-    {VolumeRule::hold_responses, "hold_responses", "killed host", "fsync", 627},
-    {VolumeRule::respond_under_lease, "respond_under_lease", "paused host", "fsync", 70761},
+    {VolumeRule::hold_responses, "hold_responses", "killed host", "fsync", 627, SyncMode::response},
+    {VolumeRule::respond_under_lease, "respond_under_lease", "paused host", "fsync", 70761,
+     SyncMode::response},
     {VolumeRule::yield_when_stalled, "yield_when_stalled", "hanging cache", "", 46},
     {VolumeRule::yield_when_stuck, "yield_when_stuck", "lost commits", "", 10},
     {VolumeRule::name_stalled_owner, "name_stalled_owner", "all caches hang", "", 12},

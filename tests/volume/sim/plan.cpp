@@ -27,11 +27,12 @@ Plan::Plan(std::uint64_t seed) {
     if (fault.kind == Fault::Kind::of_nodes && faults.contains("restore")) faults.erase(fault.name);
     if (fault.kind != Fault::Kind::mild && faults.contains(fault.name)) is_mild = false;
   }
-  calls_wait = dice.chance(650);
+  if (!dice.chance(650)) sync = SyncMode::response;
   tombstones_expire = dice.chance(400);
   hosts = dice.chance(250) ? 3 : 2;
   if (dice.chance(150))
     lasting_fault = all_lasting_faults()[dice.next() % all_lasting_faults().size()].name;
+  if (sync == SyncMode::commit && dice.chance(300)) sync = SyncMode::fsync;
 }
 
 }  // namespace quorate::volume::simulation

@@ -6,6 +6,8 @@
 #include <set>
 #include <string_view>
 
+#include "clients/volume/kernel/sync_mode.hpp"
+
 namespace quorate::volume::simulation {
 
 inline constexpr std::uint64_t kSizeLimitBytes = 16UL * 1024 * 1024;
@@ -20,8 +22,7 @@ struct Plan {
   std::string_view lasting_fault;
   // The faults are no reason for an ownership to end.
   bool is_mild = true;
-  // False for `--sync response`.
-  bool calls_wait = true;
+  SyncMode sync = SyncMode::commit;
   bool tombstones_expire = false;
   std::size_t hosts = 2;
 };

@@ -92,6 +92,16 @@ void name_super_journal(Worker& worker, Worker::OpenFile& journal) {
   worker.must([&] { return worker.calls.write(*journal.handle, offset, trailer); });
 }
 
+// As the journal modes PERSIST, TRUNCATE and DELETE do.
+void end_journal(Worker& worker, Worker::OpenFile& journal) {
+  if (random().chance(400))
+    return worker.write(journal, 0, std::string(random().between(1, 28), '\0'));
+  if (random().chance(500)) return worker.truncate(journal, 0);
+  const std::string name = worker.own_name("old.db-journal");
+  worker.files.erase(name);
+  worker.must([&] { return worker.calls.unlink(kRootInode, name); });
+}
+
 void commit_by_write(Worker& worker, std::string_view ending, std::string_view bytes) {
   Worker::OpenFile file = worker.open(worker.own_name(ending));
   worker.write(file, 0, bytes);
@@ -126,7 +136,7 @@ void commit_by_journal_header(Worker& worker) {
   worker.must([&] { return worker.calls.sync(database.handle->inode); });
   // It is deleted now, on another file system.
   if (has_super_journal) worker.acknowledge();
-  worker.write(journal, 0, std::string(random().between(1, 28), '\0'));
+  end_journal(worker, journal);
   worker.acknowledge();
   worker.release(journal);
   worker.release(database);

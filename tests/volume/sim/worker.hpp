@@ -31,6 +31,10 @@ class Worker {
   // Records that the next call passes through the model's present state.
   void expect_halfway() { application.life().begin_call(thread_, fingerprint(files)); }
   void acknowledge() { application.acknowledge(thread_); }
+  // For a call that does not wait with `--sync fsync`.
+  void acknowledge_unflushed() {
+    if (calls.mode() != SyncMode::fsync) acknowledge();
+  }
 
   // Creates a missing file. One that ends in ".tmp" is local, and so not in the model.
   OpenFile open(const std::string& name, int flags = O_RDWR);

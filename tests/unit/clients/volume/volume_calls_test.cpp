@@ -14,7 +14,7 @@ struct UncommittedCalls {
   UncommittedCalls() {
     host.own({.local_patterns = {"*.log"}});
     host.shipper->release();
-    calls.emplace(*host.tree, *host.shipper, true);
+    calls.emplace(*host.tree, *host.shipper, SyncMode::commit);
   }
 
   std::unique_ptr<FileHandle> open(const char* name, std::string_view bytes, int flags = O_RDWR) {
@@ -152,7 +152,7 @@ TEST_CASE_FIXTURE(UncommittedCalls, "Nothing waits for a local file, or with --s
     name = "a.log";
   }
   SUBCASE("response") {
-    calls.emplace(*host.tree, *host.shipper, false);
+    calls.emplace(*host.tree, *host.shipper, SyncMode::response);
   }
   const auto file = open(name, first_page(kRollbackJournal, 1), O_RDWR | O_SYNC);
   CHECK_FALSE(waits(*file, 200));
