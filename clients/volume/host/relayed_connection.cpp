@@ -14,11 +14,11 @@ bool watch_edges(int poller, const OwnedDescriptor& descriptor, std::uint64_t ke
 }
 
 RelayedConnection::RelayedConnection(OwnedDescriptor client, const ResponseGate& gate,
-                                     Options options)
+                                     RelayBudget& budget, Options options)
     : options_(std::move(options)),
       client_{.socket = std::move(client)},
-      requests_(client_, application_, nullptr, options_.header),
-      responses_(application_, client_, &gate) {
+      requests_(client_, application_, nullptr, budget, options_.header),
+      responses_(application_, client_, &gate, budget) {
   if (watch_edges(options_.poller, client_.socket, options_.key, EPOLLIN | EPOLLOUT))
     connect_to_next_address();
 }

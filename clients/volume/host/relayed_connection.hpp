@@ -27,7 +27,8 @@ class RelayedConnection {
     std::string header = {};
   };
 
-  RelayedConnection(OwnedDescriptor client, const ResponseGate& gate, Options options);
+  RelayedConnection(OwnedDescriptor client, const ResponseGate& gate, RelayBudget& budget,
+                    Options options);
   RelayedConnection(const RelayedConnection&) = delete;
   RelayedConnection& operator=(const RelayedConnection&) = delete;
 

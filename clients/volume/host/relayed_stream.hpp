@@ -5,7 +5,9 @@
 #pragma once
 
 #include <deque>
+#include <string_view>
 
+#include "clients/volume/host/relay_budget.hpp"
 #include "clients/volume/host/relay_sockets.hpp"
 #include "clients/volume/host/response_gate.hpp"
 #include "core/util/waiting.hpp"
@@ -27,7 +29,10 @@ class RelayedStream {
  public:
   // The gate may be null. `first_bytes` precede those of the source.
   RelayedStream(RelayEndpoint& source, RelayEndpoint& target, const ResponseGate* gate,
-                std::string first_bytes = {});
+                RelayBudget& budget, std::string_view first_bytes = {});
+  ~RelayedStream() { set_buffered(0); }
+  RelayedStream(const RelayedStream&) = delete;
+  RelayedStream& operator=(const RelayedStream&) = delete;
 
   // Reads and writes once. Returns true if another call may get further without an event.
   bool advance();
@@ -43,16 +48,22 @@ class RelayedStream {
     // Empty for the end of the stream.
     std::string bytes;
     std::uint64_t ticket = 0;
+    std::size_t sent = 0;
   };
 
+  std::size_t room() const;
+  void set_buffered(std::size_t bytes);
   bool read();
   bool write();
 
   RelayEndpoint& source_;
   RelayEndpoint& target_;
   const ResponseGate* const gate_;
+  RelayBudget& budget_;
   std::deque<Chunk> chunks_;
-  std::size_t buffered_bytes_;
+  std::size_t buffered_bytes_ = 0;
+  // Since the target last refused any.
+  std::size_t accepted_bytes_ = 0;
   SteadyTime last_read_;
   bool is_held_ = false;
   bool has_read_end_ = false;

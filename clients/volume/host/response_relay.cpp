@@ -113,7 +113,7 @@ class EpollRelay final : public ResponseRelay {
                                                .private_port = options_.ports[port].private_port,
                                                .header = *header};
       ++responding_;
-      connections_.try_emplace(options.key, std::move(client), gate_, options);
+      connections_.try_emplace(options.key, std::move(client), gate_, budget_, options);
       active_.insert(options.key);
     }
     has_backlog_ = true;
@@ -148,6 +148,7 @@ class EpollRelay final : public ResponseRelay {
 
   // Only the thread uses these.
   std::vector<OwnedDescriptor> listeners_;
+  RelayBudget budget_;
   std::map<std::uint64_t, RelayedConnection> connections_;
   std::set<std::uint64_t> active_;
   std::set<std::uint64_t> held_;
