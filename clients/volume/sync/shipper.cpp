@@ -19,6 +19,8 @@ constexpr std::chrono::milliseconds kIdleShipperPause{1'000};
 constexpr std::chrono::milliseconds kCollectionPause{10};
 // See expect_tickets().
 constexpr std::chrono::milliseconds kSharingPause{20};
+// For so long after somebody has waited beside a large write, its backlog stays short.
+constexpr std::chrono::seconds kCrowdedTime{1};
 // The shipper has a thread for each.
 constexpr std::size_t kMaxCommitsInFlight = 2;
 
@@ -52,8 +54,17 @@ class BatchShipper final : public Shipper, private TreeUplink {
     return confirm_ownership();
   }
 
-  std::uint64_t request_all() override EXCLUDES(mutex_) { return request(outbox_.latest_batch()); }
-  std::uint64_t request_commit() override EXCLUDES(mutex_) { return request(outbox_.next_batch()); }
+  std::uint64_t request_all() override EXCLUDES(mutex_) {
+    const std::uint64_t batch = outbox_.latest_batch();
+    const MutexLock lock(mutex_);
+    note_waiter();
+    return request(batch);
+  }
+
+  std::uint64_t request_commit() override EXCLUDES(mutex_) {
+    const MutexLock lock(mutex_);
+    return request(outbox_.next_batch());
+  }
 
   void expect_tickets(std::size_t count) override EXCLUDES(mutex_) {
     const MutexLock lock(mutex_);
@@ -98,12 +109,16 @@ class BatchShipper final : public Shipper, private TreeUplink {
     work_.notify_one();
   }
 
-  // The shipper's threads commit, so that the writer can fill the next batch meanwhile.
-  bool wait_until_taken(std::uint64_t batch) override EXCLUDES(mutex_) {
+  // The shipper's threads commit, so that the writer can fill the next batch meanwhile. But others
+  // would have to wait for both.
+  bool wait_for_room(std::uint64_t batch) override EXCLUDES(mutex_) {
     const MutexLock lock(mutex_);
     full_ = std::max(full_, batch);
     wake_threads();
-    while (!is_released_ && (is_stopped_ || taken_ < batch)) progress_.wait(mutex_);
+    ++blocked_writers_;
+    while (!is_released_ && (is_stopped_ || (is_crowded() ? committed_ : taken_) < batch))
+      progress_.wait(mutex_);
+    --blocked_writers_;
     return !is_released_;
   }
 
@@ -123,6 +138,13 @@ class BatchShipper final : public Shipper, private TreeUplink {
     return committed_ >= batch;
   }
 
+  bool is_crowded() const REQUIRES(mutex_) { return SteadyTime::clock::now() < crowded_until_; }
+
+  // Whoever begins to wait while a writer is blocked is somebody else.
+  void note_waiter() REQUIRES(mutex_) {
+    if (blocked_writers_ > 0) crowded_until_ = SteadyTime::clock::now() + kCrowdedTime;
+  }
+
   bool may_begin(std::uint64_t batch) const REQUIRES(mutex_) {
     return batch > taken_ && !is_stopped_ && !is_taking_ && in_flight_ < kMaxCommitsInFlight;
   }
@@ -140,8 +162,7 @@ class BatchShipper final : public Shipper, private TreeUplink {
     if (in_flight_ > 0 && due == SteadyTime()) second_work_.notify_one();
   }
 
-  std::uint64_t request(std::uint64_t batch) EXCLUDES(mutex_) {
-    const MutexLock lock(mutex_);
+  std::uint64_t request(std::uint64_t batch) REQUIRES(mutex_) {
     requested_ = std::max(requested_, batch);
     if (batch > taken_) ++tickets_;
     wake_threads();
@@ -150,6 +171,7 @@ class BatchShipper final : public Shipper, private TreeUplink {
 
   bool commit_up_to(std::uint64_t batch) EXCLUDES(mutex_) {
     const MutexLock lock(mutex_);
+    note_waiter();
     if (!obeys(VolumeRule::wait_for_own_commit)) batch = std::min(batch, committed_ + 1);
     while (!is_released_ && !is_committed(batch)) {
       if (!may_begin(batch)) {
@@ -169,7 +191,9 @@ class BatchShipper final : public Shipper, private TreeUplink {
     const std::uint64_t batch = taken_ + 1;
     // This batch has all that was due. An earlier timer would split the next commit of SQLite.
     if (shipping_due_ != SteadyTime::max()) shipping_due_ = last_begun_ + kShippingDelay;
+    const bool keeps_backlog_short = is_crowded();
     const MutexUnlock unlocked(mutex_);
+    outbox_.set_crowded(keeps_backlog_short);
     if (const auto sent = send_batch(); sent) {
       finish_commit(batch);
     } else {
@@ -220,6 +244,11 @@ class BatchShipper final : public Shipper, private TreeUplink {
     while (!is_released_) progress_.wait(mutex_);
   }
 
+  std::uint64_t latest_batch() REQUIRES(mutex_) {
+    const MutexUnlock unlocked(mutex_);
+    return outbox_.latest_batch();
+  }
+
   void ship_in_background() EXCLUDES(mutex_) {
     const MutexLock lock(mutex_);
     while (!is_stopped_) {
@@ -228,8 +257,7 @@ class BatchShipper final : public Shipper, private TreeUplink {
         commit_next();
       } else if (now >= shipping_due_) {
         shipping_due_ = SteadyTime::max();
-        const MutexUnlock unlocked(mutex_);
-        request_all();
+        request(latest_batch());
       } else if (now >= tidying_due_) {
         tidying_due_ = now + kIdleShipperPause;
         if (in_flight_ == 0 && shipping_due_ == SteadyTime::max()) tidy();
@@ -280,6 +308,8 @@ class BatchShipper final : public Shipper, private TreeUplink {
   std::uint64_t taken_ GUARDED_BY(mutex_) = 0;
   std::uint64_t committed_ GUARDED_BY(mutex_) = 0;
   std::size_t in_flight_ GUARDED_BY(mutex_) = 0;
+  std::size_t blocked_writers_ GUARDED_BY(mutex_) = 0;
+  SteadyTime crowded_until_ GUARDED_BY(mutex_);
   // Those of the next batch, and those that are still to come.
   std::size_t tickets_ GUARDED_BY(mutex_) = 0;
   std::size_t expected_tickets_ GUARDED_BY(mutex_) = 0;

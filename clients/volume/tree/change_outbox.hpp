@@ -19,7 +19,8 @@ class TreeUplink {
   virtual void notice_changes() = 0;
 
   // The others block, without the tree's lock. False and nullopt mean that shipping has stopped.
-  virtual bool wait_until_taken(std::uint64_t batch) = 0;
+  // The batch is full. Returns once the next may be filled.
+  virtual bool wait_for_room(std::uint64_t batch) = 0;
   // Returns the blocks as the cluster has them after this batch or a later one.
   virtual std::optional<std::vector<Change>> fetch_after(std::uint64_t batch,
                                                          const std::vector<BlockPlace>& wanted) = 0;
@@ -43,6 +44,8 @@ class ChangeOutbox {
   // Returns all unsent changes, which fit into a commit. Error: corrupt, for a damaged cache.
   virtual Result<std::vector<Change>> take_batch() = 0;
   virtual void set_max_bytes(std::uint64_t max_bytes) = 0;
+  // Others wait for commits beside a large write. Its file then gets only a little of each batch.
+  virtual void set_crowded(bool is_crowded) = 0;
 };
 
 }  // namespace quorate::volume

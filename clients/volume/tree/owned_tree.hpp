@@ -29,6 +29,11 @@ class OwnedTree {
   void set_max_bytes(std::uint64_t max_bytes) { max_bytes_ = max_bytes; }
   bool can_grow_by(std::uint64_t bytes) const;
   std::uint64_t free_files() const;
+  // See ChangeOutbox.
+  void set_crowded(bool is_crowded) { is_crowded_ = is_crowded; }
+  bool has_room_in(InodeId file) const {
+    return unsent_.has_room() && !(is_crowded_ && unsent_.has_bulk_of(file));
+  }
 
   // Gives the row an id and its times. The inode is local until replicate().
   TreeInode& add_inode(InodeRow row);
@@ -61,6 +66,7 @@ class OwnedTree {
   InodeId last_inode_;
   std::uint64_t bytes_;
   std::uint64_t max_bytes_;
+  bool is_crowded_ = false;
 };
 
 }  // namespace quorate::volume

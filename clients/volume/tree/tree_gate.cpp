@@ -38,6 +38,11 @@ void TreeGate::set_max_bytes(std::uint64_t max_bytes) {
   parts_.tree.set_max_bytes(max_bytes);
 }
 
+void TreeGate::set_crowded(bool is_crowded) {
+  const MutexLock lock(mutex_);
+  parts_.tree.set_crowded(is_crowded);
+}
+
 void TreeGate::announce() {
   if (!parts_.local.is_moving()) move_ended_.notify_all();
   if (is_announced_ || uplink_ == nullptr || !has_changes()) return;
@@ -62,7 +67,7 @@ int TreeGate::overcome(const Obstacle& obstacle) {
   const std::uint64_t batch = taken_ + 1;
   TreeUplink& uplink = *uplink_;
   const MutexUnlock unlocked(mutex_);
-  return uplink.wait_until_taken(batch) ? 0 : EIO;
+  return uplink.wait_for_room(batch) ? 0 : EIO;
 }
 
 bool TreeGate::is_damaged(BlockPlace place) {

@@ -50,6 +50,7 @@ class TreeGate final : public ChangeOutbox {
   std::uint64_t next_batch() override { return taken_ + 1; }
   Result<std::vector<Change>> take_batch() override EXCLUDES(mutex_);
   void set_max_bytes(std::uint64_t max_bytes) override EXCLUDES(mutex_);
+  void set_crowded(bool is_crowded) override EXCLUDES(mutex_);
 
  private:
   static constexpr std::chrono::seconds kWarningPause{10};

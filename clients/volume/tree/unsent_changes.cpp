@@ -14,6 +14,13 @@ std::size_t full_block_cost() {
 
 }  // namespace
 
+bool UnsentChanges::has_bulk_of(InodeId inode) const {
+  constexpr std::ptrdiff_t kBulkBlocks = 256L * 1024 / kBlockBytes;
+  const auto last =
+      std::ranges::next(blocks_.lower_bound({inode, 0}), kBulkBlocks - 1, blocks_.end());
+  return last != blocks_.end() && last->inode == inode;
+}
+
 void UnsentChanges::note(InodeRow row) {
   if (row.mode == 0) forget_blocks({.inode = row.id});
   const auto [noted, is_new] = inodes_.try_emplace(row.id);

@@ -22,6 +22,8 @@ class UnsentChanges {
   bool has_room() const {
     return bytes_ < kMaxCommitBytes / 2 && edits_ + kMaxWriteBytes / kBlockBytes < kMaxCommitEdits;
   }
+  // Whether so much of the file is unsent that a small commit would notice.
+  bool has_bulk_of(InodeId inode) const;
   bool has_whole(BlockPlace place) const { return blocks_.contains(place); }
 
   void note(InodeRow row);
