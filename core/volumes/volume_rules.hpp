@@ -78,6 +78,17 @@ enum class VolumeRule : std::uint8_t {
   // Of a journal or a database.
   wait_at_sqlite_truncation,
 
+  // --- the WALs that bypass FUSE ---
+
+  // Their commits are in the tree before a response gets its ticket,
+  mirror_before_ticket,
+  // and before any later change.
+  mirror_before_change,
+  // The new commits of several become visible together.
+  publish_wals_together,
+  // The end of commits with blank checksums is recorded.
+  mend_passed_wal,
+
   // --- the owner ---
 
   // The command starts after a linearizable catch-up that follows the takeover,

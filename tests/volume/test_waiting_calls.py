@@ -52,7 +52,7 @@ def test_with_sync_fsync_only_flushes_wait(cluster, host, connect):
     unsent, application = Unsent(cluster, owner, connect), interpreter(connect, owner)
     flushing = [call for call in WAITING if any(word in call for word in ("sync(", "O_SYNC", "flush", "unknown"))]
     for call in flushing:
-        application.run(f"open('earlier', 'a').write('x'); {call}")
+        application.run(f"open('f', 'a').write(9000 * 'x'); {call}")
         assert unsent.count() == 0, call
     for node in cluster:
         node.pause()

@@ -103,14 +103,20 @@ Result<void> LocalApplication::start(VolumeTree& tree, Shipper& shipper, Respons
   if (options_.floating_address) {
     if (auto added = address_.start(*options_.floating_address, lease_left); !added) return added;
   }
+  calls_.emplace(tree, shipper, options_.sync);
+  gate.follow(calls_->mirrors());
   if (!options_.relay.ports.empty()) {
     Result<std::unique_ptr<ResponseRelay>> relay = start_relay(options_.relay, gate);
     if (!relay) return fail(relay);
     const MutexLock lock(relay_mutex_);
     relay_ = std::move(*relay);
   }
-  calls_.emplace(tree, shipper, options_.sync);
-  if (auto mounted = mount_.start(options_.directory, *calls_); !mounted) return mounted;
+  // Without a workload, nothing would stop a program whose commits no longer count.
+  const bool passes_wals = options_.sync == SyncMode::response && workload_ != nullptr;
+  if (options_.sync == SyncMode::response && !passes_wals)
+    spdlog::info("A WAL is written through FUSE, since this host has no command.");
+  if (auto mounted = mount_.start(options_.directory, *calls_, passes_wals); !mounted)
+    return mounted;
   is_mounted_ = true;
   if (auto started = helper_.start(options_.directory); !started) return started;
   mappings_.emplace(*calls_, helper_);
@@ -153,6 +159,8 @@ void LocalApplication::terminate() {
 }
 
 Result<void> LocalApplication::write_back() {
+  if (calls_ && !calls_->mirrors().catch_up())
+    return fail(ErrorCode::io_error, "The last commits of a WAL cannot be stored.");
   if (!mappings_ || mount_.has_ended()) return {};
   return mappings_->finish(mount::Clock::now() + kMaxWriteBackTime);
 }

@@ -1,7 +1,7 @@
 // A client's connection, and the one to the application that continues it. Each direction ends by
 // itself. Destroying it resets those that have not ended.
 //
-// Threads: the relay's. No call blocks.
+// Threads: the relay's. Only ResponseGate::take_ticket() may block.
 #pragma once
 
 #include <sys/epoll.h>

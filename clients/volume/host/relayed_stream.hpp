@@ -1,7 +1,7 @@
 // One direction of a relayed connection, with a bounded buffer. With a gate, its bytes and its end
 // wait for the changes that were made before they were read.
 //
-// Threads: the relay's. No call blocks.
+// Threads: the relay's. Only ResponseGate::take_ticket() may block.
 #pragma once
 
 #include <deque>

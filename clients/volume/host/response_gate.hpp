@@ -4,7 +4,10 @@
 // Threads: any.
 #pragma once
 
+#include <tuple>
+
 #include "clients/volume/host/run_permit.hpp"
+#include "clients/volume/kernel/passthrough/wal_mirrors.hpp"
 #include "core/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
@@ -12,9 +15,17 @@ namespace quorate::volume {
 class ResponseGate {
  public:
   ResponseGate(Shipper& shipper, const RunPermit& permit) : shipper_(shipper), permit_(permit) {}
+  void follow(WalMirrors& mirrors) { mirrors_ = &mirrors; }
 
   // Call it after the bytes, or the end of their stream, have been read.
-  std::uint64_t take_ticket() const { return is_open_ ? 0 : shipper_.request_all(); }
+  // It blocks while a WAL that bypasses FUSE has more commits than the tree has room for.
+  std::uint64_t take_ticket() const {
+    if (is_open_) return 0;
+    // After a failure, no ticket passes.
+    if (mirrors_ != nullptr && obeys(VolumeRule::mirror_before_ticket))
+      std::ignore = mirrors_->catch_up();
+    return shipper_.request_all();
+  }
 
   void expect_responses(std::size_t count) const { shipper_.expect_tickets(count); }
   // Waits for the ticket's commit up to the limit, but never for the lease.
@@ -30,6 +41,7 @@ class ResponseGate {
  private:
   Shipper& shipper_;
   const RunPermit& permit_;
+  WalMirrors* mirrors_ = nullptr;
   bool is_open_ = false;
 };
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "clients/fuse/libfuse.hpp"
-#include "clients/volume/kernel/volume_calls.hpp"
+#include "clients/volume/kernel/passthrough/passed_files.hpp"
 
 namespace quorate::volume {
 
@@ -17,8 +17,12 @@ void add_name_requests(fuse_lowlevel_ops& operations);
 void add_file_requests(fuse_lowlevel_ops& operations);
 void add_status_requests(fuse_lowlevel_ops& operations);
 
+inline PassedFiles& passed_files_of(fuse_req_t request) {
+  return *static_cast<PassedFiles*>(fuse_req_userdata(request));
+}
+
 inline VolumeCalls& calls_of(fuse_req_t request) {
-  return *static_cast<VolumeCalls*>(fuse_req_userdata(request));
+  return passed_files_of(request).calls();
 }
 
 inline VolumeTree& tree_of(fuse_req_t request) {
@@ -41,11 +45,21 @@ inline void reply_done(fuse_req_t request, const OrErrno<void>& outcome) {
   if (accept_outcome(request, outcome)) fuse_reply_err(request, 0);
 }
 
-inline fuse_entry_param kernel_entry_of(const struct stat& status) {
+// Gives a passed file the size of its backing file. Returns for how long the kernel may keep it.
+inline double complete_status(fuse_req_t request, struct stat& status) {
+  const std::shared_ptr<const BackingFile> backing =
+      passed_files_of(request).backing_of(status.st_ino);
+  if (!backing) return kKernelCacheSeconds;
+  status.st_size = static_cast<off_t>(backing->size().value_or(status.st_size));
+  status.st_blocks = (status.st_size + S_BLKSIZE - 1) / S_BLKSIZE;
+  return 0;
+}
+
+inline fuse_entry_param kernel_entry_of(fuse_req_t request, const struct stat& status) {
   fuse_entry_param entry{};
   entry.ino = status.st_ino;
   entry.attr = status;
-  entry.attr_timeout = kKernelCacheSeconds;
+  entry.attr_timeout = complete_status(request, entry.attr);
   entry.entry_timeout = kKernelCacheSeconds;
   return entry;
 }

@@ -8,7 +8,7 @@ namespace {
 
 void reply_named(fuse_req_t request, const OrErrno<struct stat>& status) {
   if (!accept_outcome(request, status)) return;
-  const fuse_entry_param entry = kernel_entry_of(*status);
+  const fuse_entry_param entry = kernel_entry_of(request, *status);
   fuse_reply_entry(request, &entry);
 }
 

@@ -104,6 +104,19 @@ void SqliteCommits::note_change(InodeId inode) {
   file->header.reset();
 }
 
+void SqliteCommits::note_new_header(InodeId wal) {
+  note_change(wal);
+  versions_.forget(wal);
+}
+
+WriteHints SqliteCommits::hints_for_frames(InodeId wal, const WalLayout& layout,
+                                           const WalWrite& write) {
+  if (!versions_.follows(wal)) {
+    if (const InodeId database = database_beside(wal)) versions_.follow(wal, layout, database);
+  }
+  return versions_.hints_for(wal, write);
+}
+
 std::shared_ptr<WatchedFile> SqliteCommits::find(InodeId inode) {
   const MutexLock lock(mutex_);
   const auto found = files_.find(inode);
@@ -194,13 +207,10 @@ OrErrno<std::size_t> SqliteCommits::store(WatchedFile& file, std::string_view he
                                           const WalWrite& write) {
   if (write.at < kHeaderBytes || header.size() < kHeaderBytes) file.header.reset();
   const auto wal = WalFile::parse(header, std::bind_front(&VolumeTree::read, &tree_, file.inode));
-  if (write.at < kWalHeaderBytes) {
-    versions_.forget(file.inode);
-  } else if (wal && !versions_.follows(file.inode)) {
-    if (const InodeId database = database_beside(file.inode))
-      versions_.follow(file.inode, wal->layout(), database);
-  }
-  const WriteHints hints = versions_.hints_for(file.inode, write);
+  if (write.at < kWalHeaderBytes) versions_.forget(file.inode);
+  const WriteHints hints = wal && write.at >= kWalHeaderBytes
+                               ? hints_for_frames(file.inode, wal->layout(), write)
+                               : versions_.hints_for(file.inode, write);
   if (!wal) {
     file.blank_commits = {};
     return tree_.write(file.inode, write.at, write.bytes, {}, hints);

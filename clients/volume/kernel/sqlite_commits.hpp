@@ -42,6 +42,9 @@ class SqliteCommits {
   OrErrno<Written> write(const Use& use, std::uint64_t offset, std::string_view bytes);
   // Must follow any other change of the file's bytes or size.
   void note_change(InodeId inode);
+  // These two are for a WAL that is written to the tree directly.
+  void note_new_header(InodeId wal);
+  WriteHints hints_for_frames(InodeId wal, const WalLayout& layout, const WalWrite& write);
   // Whether it is open for reading and writing.
   bool is_in_use(InodeId inode);
   std::vector<InodeId> files_in_use() EXCLUDES(mutex_);

@@ -37,9 +37,10 @@ bool clears_set_id(const StatusChange& change, uid_t caller) {
   return change.user || change.group || (!change.accessed_ns && !change.modified_ns);
 }
 
-void reply_with_status(fuse_req_t request, const OrErrno<struct stat>& status) {
+void reply_with_status(fuse_req_t request, OrErrno<struct stat> status) {
   if (!accept_outcome(request, status)) return;
-  fuse_reply_attr(request, &*status, calls_of(request).is_retired() ? 0 : kKernelCacheSeconds);
+  const double seconds = complete_status(request, *status);
+  fuse_reply_attr(request, &*status, calls_of(request).is_retired() ? 0 : seconds);
 }
 
 void serve_setattr(fuse_req_t request, fuse_ino_t inode, struct stat* wanted, int fields,
@@ -52,7 +53,10 @@ void serve_setattr(fuse_req_t request, fuse_ino_t inode, struct stat* wanted, in
     const mode_t set_id = (mode & S_IXGRP) != 0 ? S_ISUID | S_ISGID : S_ISUID;
     if (!S_ISDIR(mode) && (mode & set_id) != 0) change.mode = mode & ~set_id;
   }
-  reply_with_status(request, calls_of(request).change_status(inode, change));
+  const auto in_tree = [&] { return calls_of(request).change_status(inode, change); };
+  const auto resize = [&](const BackingFile& backing) { return backing.resize(*change.size); };
+  reply_with_status(
+      request, change.size ? passed_files_of(request).change(inode, in_tree, resize) : in_tree());
 }
 
 // An ACL would be stored but not enforced, and `cp -p` would set it instead of the mode.

@@ -28,6 +28,10 @@ OrErrno<Value> VolumeCalls::settle(OrErrno<Value> outcome, bool must_wait) {
   return outcome;
 }
 
+bool VolumeCalls::catch_up() {
+  return !obeys(VolumeRule::mirror_before_change) || mirrors_.catch_up();
+}
+
 bool VolumeCalls::applies(VolumeRule rule) const {
   using enum VolumeRule;
   const bool is_of_any_file =
@@ -58,6 +62,12 @@ std::unique_ptr<FileHandle> VolumeCalls::open(InodeId inode, int flags, bool is_
   return file;
 }
 
+std::size_t VolumeCalls::count_handles(InodeId inode) {
+  const MutexLock lock(mutex_);
+  const auto found = handles_.find(inode);
+  return found == handles_.end() ? 0 : found->second;
+}
+
 std::vector<InodeId> VolumeCalls::open_files() {
   std::vector<InodeId> inodes;
   const MutexLock lock(mutex_);
@@ -68,6 +78,7 @@ std::vector<InodeId> VolumeCalls::open_files() {
 
 OrErrno<std::size_t> VolumeCalls::write(FileHandle& file, std::uint64_t offset,
                                         std::string_view bytes) {
+  if (!catch_up()) return std::unexpected(kNeverCommitted);
   file.has_changed = true;
   const OrErrno<SqliteCommits::Written> written = sqlite_.write(file.use, offset, bytes);
   if (!written) return std::unexpected(written.error());
@@ -80,6 +91,7 @@ OrErrno<std::size_t> VolumeCalls::write(FileHandle& file, std::uint64_t offset,
 
 OrErrno<std::size_t> VolumeCalls::write_back(FileHandle& file, std::uint64_t offset,
                                              std::string_view bytes) {
+  if (!catch_up()) return std::unexpected(kNeverCommitted);
   if (!tree_.is_local(file.inode)) ++write_backs_;
   const OrErrno<SqliteCommits::Written> written = sqlite_.write(file.use, offset, bytes);
   if (!written) return std::unexpected(written.error());
@@ -90,6 +102,7 @@ OrErrno<std::size_t> VolumeCalls::write_back(FileHandle& file, std::uint64_t off
 
 OrErrno<void> VolumeCalls::allocate(FileHandle& file, int mode, std::uint64_t offset,
                                     std::uint64_t size) {
+  if (!catch_up()) return std::unexpected(kNeverCommitted);
   file.has_changed = true;
   const bool erases = (mode & (FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE)) != 0;
   if (erases && offset < tree_.wal_commit_end(file.inode)) {
@@ -106,9 +119,7 @@ OrErrno<std::uint64_t> VolumeCalls::seek(InodeId inode, std::uint64_t offset, in
   // A shared mapping may have filled a hole without our knowledge, and `cp` would skip its bytes.
   const OrErrno<struct stat> status = tree_.status(inode);
   if (!status) return std::unexpected(status.error());
-  const auto size = static_cast<std::uint64_t>(status->st_size);
-  if (offset >= size) return std::unexpected(ENXIO);
-  return whence == SEEK_DATA ? offset : size;
+  return seek_without_holes(static_cast<std::uint64_t>(status->st_size), offset, whence);
 }
 
 // After a new journal, SQLite flushes its directory. Other threads may do that for their own files.
@@ -147,18 +158,26 @@ void VolumeCalls::release(std::unique_ptr<FileHandle> file) {
   if (--handles_.at(file->inode) == 0) handles_.erase(file->inode);
 }
 
+OrErrno<struct stat> VolumeCalls::create_to_open(InodeId directory, std::string_view name,
+                                                 const NewInode& wanted) {
+  if (!catch_up()) return std::unexpected(kNeverCommitted);
+  return tree_.create(directory, name, wanted);
+}
+
 OrErrno<struct stat> VolumeCalls::create(InodeId directory, std::string_view name,
                                          const NewInode& wanted) {
-  const OrErrno<struct stat> made = tree_.create(directory, name, wanted);
+  const OrErrno<struct stat> made = create_to_open(directory, name, wanted);
   return settle(made, made && is_due(VolumeRule::wait_at_names, made->st_ino));
 }
 
 OrErrno<struct stat> VolumeCalls::link(InodeId inode, InodeId directory, std::string_view name) {
+  if (!catch_up()) return std::unexpected(kNeverCommitted);
   const OrErrno<struct stat> linked = tree_.link(inode, directory, name);
   return settle(linked, is_due(VolumeRule::wait_at_names, inode));
 }
 
 OrErrno<void> VolumeCalls::unlink(InodeId directory, std::string_view name) {
+  if (!catch_up()) return std::unexpected(kNeverCommitted);
   const bool may_commit = name.ends_with(kRollbackSuffix) || is_super_journal_name(name);
   const bool must_wait = (applies(VolumeRule::wait_at_names) ||
                           (may_commit && applies(VolumeRule::wait_at_journal_removal))) &&
@@ -167,11 +186,13 @@ OrErrno<void> VolumeCalls::unlink(InodeId directory, std::string_view name) {
 }
 
 OrErrno<void> VolumeCalls::remove_directory(InodeId directory, std::string_view name) {
+  if (!catch_up()) return std::unexpected(kNeverCommitted);
   return settle(tree_.remove_directory(directory, name), applies(VolumeRule::wait_at_names));
 }
 
 OrErrno<void> VolumeCalls::rename(InodeId directory, std::string_view name, InodeId new_directory,
                                   std::string_view new_name, unsigned flags) {
+  if (!catch_up()) return std::unexpected(kNeverCommitted);
   const auto is_either_replicated = [&] {
     return applies(VolumeRule::wait_at_names) &&
            (is_replicated(directory, name) || is_replicated(new_directory, new_name));
@@ -182,6 +203,7 @@ OrErrno<void> VolumeCalls::rename(InodeId directory, std::string_view name, Inod
 }
 
 OrErrno<struct stat> VolumeCalls::change_status(InodeId inode, const StatusChange& change) {
+  if (!catch_up()) return std::unexpected(kNeverCommitted);
   if (only_repeats_owner(tree_, inode, change)) return tree_.change_status(inode, change);
   const bool may_commit = change.size && is_due(VolumeRule::wait_at_sqlite_truncation, inode) &&
                           sqlite_.may_commit_by_truncation(inode);
@@ -194,11 +216,13 @@ OrErrno<struct stat> VolumeCalls::change_status(InodeId inode, const StatusChang
 
 OrErrno<void> VolumeCalls::set_attribute(InodeId inode, const std::string& name,
                                          std::string_view value, int flags) {
+  if (!catch_up()) return std::unexpected(kNeverCommitted);
   const OrErrno<void> done = tree_.set_attribute(inode, name, value, flags);
   return settle(done, is_due(VolumeRule::wait_at_names, inode));
 }
 
 OrErrno<void> VolumeCalls::remove_attribute(InodeId inode, const std::string& name) {
+  if (!catch_up()) return std::unexpected(kNeverCommitted);
   const OrErrno<void> done = tree_.remove_attribute(inode, name);
   return settle(done, is_due(VolumeRule::wait_at_names, inode));
 }

@@ -4,11 +4,14 @@
 // Threads: any, but one at a time changes the bytes of a file, as the kernel ensures.
 #pragma once
 
+#include <unistd.h>
+
 #include <atomic>
 #include <cerrno>
 #include <map>
 #include <memory>
 
+#include "clients/volume/kernel/passthrough/wal_mirrors.hpp"
 #include "clients/volume/kernel/sqlite_commits.hpp"
 #include "clients/volume/kernel/sync_mode.hpp"
 #include "clients/volume/sync/shipper.hpp"
@@ -29,23 +32,34 @@ struct FileHandle {
   // It has created or changed the file.
   std::atomic<bool> has_changed = false;
   std::uint64_t earlier_write_backs = 0;
+  // It is SQLite's handle of a WAL, and its writes do not arrive. See PassedFiles.
+  bool bypasses = false;
 };
+
+// As lseek() with SEEK_DATA or SEEK_HOLE.
+inline OrErrno<std::uint64_t> seek_without_holes(std::uint64_t size, std::uint64_t offset,
+                                                 int whence) {
+  if (offset >= size) return std::unexpected(ENXIO);
+  return whence == SEEK_DATA ? offset : size;
+}
 
 class VolumeCalls {
  public:
   VolumeCalls(VolumeTree& tree, Shipper& shipper, SyncMode mode)
-      : tree_(tree), shipper_(shipper), mode_(mode), sqlite_(tree) {}
+      : tree_(tree), shipper_(shipper), mode_(mode), sqlite_(tree), mirrors_(tree, sqlite_) {}
 
   VolumeTree& tree() { return tree_; }
+  WalMirrors& mirrors() { return mirrors_; }
   SyncMode mode() const { return mode_; }
 
   // The tree is no longer the volume's, so the kernel gets nothing more to cache.
   void retire() { is_retired_ = true; }
   bool is_retired() const { return is_retired_; }
   std::vector<InodeId> open_files() EXCLUDES(mutex_);
+  std::size_t count_handles(InodeId inode) EXCLUDES(mutex_);
 
   // Ignores O_TRUNC, which is a change_status(). `is_new` is for a file that the same open() has
-  // made with tree().create(): its name is waited for together with its bytes.
+  // made with create_to_open(): its name is waited for together with its bytes.
   std::unique_ptr<FileHandle> open(InodeId inode, int flags, bool is_new = false) EXCLUDES(mutex_);
   OrErrno<std::size_t> write(FileHandle& file, std::uint64_t offset, std::string_view bytes);
   // For pages of a shared mapping, at any time. It does not wait: msync() ends with a sync().
@@ -60,7 +74,9 @@ class VolumeCalls {
   OrErrno<void> flush(const FileHandle& file);
   void release(std::unique_ptr<FileHandle> file) EXCLUDES(mutex_);
 
-  // As those of the tree.
+  // As those of the tree. The first does not wait.
+  OrErrno<struct stat> create_to_open(InodeId directory, std::string_view name,
+                                      const NewInode& wanted);
   OrErrno<struct stat> create(InodeId directory, std::string_view name, const NewInode& wanted);
   OrErrno<struct stat> link(InodeId inode, InodeId directory, std::string_view name);
   OrErrno<void> unlink(InodeId directory, std::string_view name);
@@ -76,6 +92,8 @@ class VolumeCalls {
   // Returns the outcome, after waiting if that is due and the call has succeeded.
   template <typename Value>
   OrErrno<Value> settle(OrErrno<Value> outcome, bool must_wait);
+  // Must precede each change. See WalMirrors.
+  [[nodiscard]] bool catch_up();
   bool applies(VolumeRule rule) const;
   bool is_due(VolumeRule rule, InodeId inode);
   bool only_orders_writes(InodeId inode, std::uint32_t thread) EXCLUDES(mutex_);
@@ -85,6 +103,7 @@ class VolumeCalls {
   Shipper& shipper_;
   const SyncMode mode_;
   SqliteCommits sqlite_;
+  WalMirrors mirrors_;
   // The kernel writes a mapping back through any handle of its file, so these count for all.
   std::atomic<std::uint64_t> write_backs_ = 0;
   std::atomic<bool> is_retired_ = false;

@@ -27,7 +27,9 @@ Result<std::filesystem::path> VolumeMount::prepare(const std::filesystem::path& 
   return mount::make_mount_point(directory);
 }
 
-Result<void> VolumeMount::start(const std::filesystem::path& directory, VolumeCalls& calls) {
+Result<void> VolumeMount::start(const std::filesystem::path& directory, VolumeCalls& calls,
+                                bool passes_wals) {
+  passed_.emplace(calls, passes_wals);
   fuse_lowlevel_ops operations{};
   operations.init = choose_kernel_features;
   add_name_requests(operations);
@@ -43,7 +45,7 @@ Result<void> VolumeMount::start(const std::filesystem::path& directory, VolumeCa
   const bool was_covered = mount::has_dead_mount(directory);
   if (was_covered) mount::detach_mount(directory);
   const File beneath(directory, O_PATH);
-  const Result<fuse_session*> session = session_.mount(options, operations, &calls);
+  const Result<fuse_session*> session = session_.mount(options, operations, &*passed_);
   if (!session) return fail(session);
   if (was_covered && has_changed_since(beneath, uncovered_at)) {
     session_.unmount();
@@ -52,7 +54,7 @@ Result<void> VolumeMount::start(const std::filesystem::path& directory, VolumeCa
         " while it was not mounted. Stop that program, and move its files away.");
   }
   kernel_ = *session;
-  choose_transport(kernel_);
+  if (choose_transport(kernel_)) passed_->set_device(session_.device());
   session_.serve();
   return {};
 }

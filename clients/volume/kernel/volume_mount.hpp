@@ -8,9 +8,10 @@
 #pragma once
 
 #include <filesystem>
+#include <optional>
 
 #include "clients/fuse/fuse_session.hpp"
-#include "clients/volume/kernel/volume_calls.hpp"
+#include "clients/volume/kernel/passthrough/passed_files.hpp"
 
 namespace quorate::volume {
 
@@ -21,7 +22,7 @@ class VolumeMount {
   static Result<std::filesystem::path> prepare(const std::filesystem::path& directory);
 
   // Replaces a dead mount. This object and `calls` must live as long as the process.
-  Result<void> start(const std::filesystem::path& directory, VolumeCalls& calls);
+  Result<void> start(const std::filesystem::path& directory, VolumeCalls& calls, bool passes_wals);
   // The descriptor of /dev/fuse. While any process has a copy, held calls stay held.
   int device() const { return session_.device(); }
   // Whether somebody else has unmounted it.
@@ -32,6 +33,7 @@ class VolumeMount {
   void unmount() { session_.unmount(); }
 
  private:
+  std::optional<PassedFiles> passed_;
   mount::FuseSession session_;
   fuse_session* kernel_ = nullptr;
 };

@@ -31,8 +31,8 @@ class OwnedTree {
   std::uint64_t free_files() const;
   // See ChangeOutbox.
   void set_crowded(bool is_crowded) { is_crowded_ = is_crowded; }
-  bool has_room_in(InodeId file) const {
-    return unsent_.has_room() && !(is_crowded_ && unsent_.has_bulk_of(file));
+  bool has_room_in(InodeId file, std::size_t spare_blocks = 0) const {
+    return unsent_.has_room(spare_blocks) && !(is_crowded_ && unsent_.has_bulk_of(file));
   }
 
   // Gives the row an id and its times. The inode is local until replicate().

@@ -69,6 +69,14 @@ struct WriteHint {
 // In the order of their ranges, which do not overlap, but may reach beyond the write.
 using WriteHints = std::vector<WriteHint>;
 
+// Of a few bytes, or of none. See VolumeTree::write().
+struct SmallWrite {
+  InodeId inode = 0;
+  std::uint64_t offset = 0;
+  std::string bytes = {};
+  std::optional<std::uint64_t> wal_commit_end = {};
+};
+
 struct FileName {
   InodeId directory = 0;
   std::string name;

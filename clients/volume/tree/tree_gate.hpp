@@ -44,6 +44,11 @@ class TreeGate final : public ChangeOutbox {
     return operation(parts_);
   }
 
+  void fail_for_good(const Error& error) EXCLUDES(mutex_) {
+    const MutexLock lock(mutex_);
+    if (uplink_ != nullptr) give_up(error);
+  }
+
   void connect(TreeUplink* uplink) override EXCLUDES(mutex_);
   VolumeState first_state() override EXCLUDES(mutex_);
   std::uint64_t latest_batch() override EXCLUDES(mutex_);

@@ -19,8 +19,10 @@ class UnsentChanges {
  public:
   bool is_empty() const { return bytes_ == 0; }
   // Whether any one operation still fits into the commit. The largest is a write of kMaxWriteBytes.
-  bool has_room() const {
-    return bytes_ < kMaxCommitBytes / 2 && edits_ + kMaxWriteBytes / kBlockBytes < kMaxCommitEdits;
+  // With `spare_blocks`, that holds also after so many blocks have changed.
+  bool has_room(std::size_t spare_blocks = 0) const {
+    return bytes_ + 2 * spare_blocks * kBlockBytes < kMaxCommitBytes / 2 &&
+           edits_ + spare_blocks + kMaxWriteBytes / kBlockBytes < kMaxCommitEdits;
   }
   // Whether so much of the file is unsent that a small commit would notice.
   bool has_bulk_of(InodeId inode) const;

@@ -172,6 +172,27 @@ OrErrno<std::size_t> VolumeTree::write(InodeId inode, std::uint64_t offset, std:
   }));
 }
 
+OrErrno<void> VolumeTree::write_together(std::span<const SmallWrite> writes) {
+  return gate_->run([&](TreeParts& parts) -> OrObstacle<void> {
+    // Any wait must come before the first change.
+    for (const SmallWrite& write : writes) {
+      TreeInode* const found = parts.tree.inodes().find(write.inode);
+      if (found == nullptr) return refuse_with(ENOENT);
+      if (!parts.tree.has_room_in(write.inode, 2 * writes.size()))
+        return blocked_by(Obstacle::Kind::no_room);
+      if (const auto read = parts.contents(*found).read(write.offset, write.bytes.size()); !read)
+        return blocked_by(read);
+    }
+    for (const SmallWrite& write : writes) {
+      const auto written = parts.contents(parts.tree.inodes().at(write.inode))
+                               .write(write.offset, write.bytes, write.wal_commit_end, {});
+      if (!written) return blocked_by(written);
+      if (*written < write.bytes.size()) return refuse_with(ENOSPC);
+    }
+    return {};
+  });
+}
+
 OrErrno<void> VolumeTree::allocate(InodeId inode, int mode, std::uint64_t offset,
                                    std::uint64_t size) {
   return gate_->run(on_inode(inode, [&](TreeParts& parts, TreeInode& found) {
@@ -256,6 +277,14 @@ void VolumeTree::visit_rows(const std::function<void(const Change&)>& visit) {
       }
     }
   });
+}
+
+void VolumeTree::give_up(const Error& error) {
+  gate_->fail_for_good(error);
+}
+
+std::filesystem::path VolumeTree::cache_directory() {
+  return gate_->run_once([](TreeParts& parts) { return parts.tree.blocks().directory(); });
 }
 
 ChangeOutbox& VolumeTree::outbox() {

@@ -8,9 +8,12 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 
+#include <filesystem>
 #include <memory>
+#include <span>
 
 #include "clients/volume/tree/tree_calls.hpp"
+#include "core/util/error.hpp"
 
 namespace quorate::volume {
 
@@ -53,6 +56,8 @@ class VolumeTree {
   OrErrno<std::size_t> write(InodeId inode, std::uint64_t offset, std::string_view bytes,
                              std::optional<std::uint64_t> wal_commit_end = {},
                              const WriteHints& hints = {});
+  // Makes a few writes within different files, so that a commit has all of them or none.
+  OrErrno<void> write_together(std::span<const SmallWrite> writes);
   // As fallocate(), with KEEP_SIZE, PUNCH_HOLE and ZERO_RANGE. It reserves no disk space.
   OrErrno<void> allocate(InodeId inode, int mode, std::uint64_t offset, std::uint64_t size);
   // `whence` is SEEK_DATA or SEEK_HOLE.
@@ -65,6 +70,9 @@ class VolumeTree {
   OrErrno<void> remove_attribute(InodeId inode, const std::string& name);
   // A NUL follows each. Those that begin with kOwnAttributePrefix are left out.
   OrErrno<std::string> attribute_names(InodeId inode);
+
+  // Ends the ownership. Returns once the application can no longer see an error.
+  void give_up(const Error& error);
 
   // The following never wait for the cluster. find() is lookup() without the reference.
   OrErrno<struct stat> find(InodeId directory, std::string_view name);
@@ -80,6 +88,7 @@ class VolumeTree {
   // Visits the replicated names and their inodes, as of one instant. It must not call the tree.
   void visit_rows(const std::function<void(const Change&)>& visit);
 
+  std::filesystem::path cache_directory();
   ChangeOutbox& outbox();
 
  private:

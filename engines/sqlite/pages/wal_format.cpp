@@ -99,9 +99,15 @@ std::string valid_frame_header(std::string_view wal_header, std::string_view bef
 }
 
 std::optional<std::uint32_t> published_frames(std::string_view index_header) {
-  constexpr std::size_t kLastFrameField = 16;
   if (index_header.size() != kWalIndexHeaderBytes ||
-      !index_header.starts_with(index_header.substr(kWalIndexHeaderBytes / 2)) ||
+      !index_header.starts_with(index_header.substr(kWalIndexHeaderBytes / 2)))
+    return std::nullopt;
+  return frames_in_first_copy(index_header);
+}
+
+std::optional<std::uint32_t> frames_in_first_copy(std::string_view index_header) {
+  constexpr std::size_t kLastFrameField = 16;
+  if (index_header.size() < kWalIndexHeaderBytes / 2 ||
       native_word_at(&index_header.front()) != kWalFormat)
     return std::nullopt;
   return native_word_at(&index_header[kLastFrameField]);

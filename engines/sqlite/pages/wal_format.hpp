@@ -35,4 +35,7 @@ std::string valid_frame_header(std::string_view wal_header, std::string_view bef
 // Returns the field mxFrame, or nullopt if the header is missing, damaged or of an unknown version.
 std::optional<std::uint32_t> published_frames(std::string_view index_header);
 
+// The same from the first copy alone. A writer changes that last, so it is valid at any time.
+std::optional<std::uint32_t> frames_in_first_copy(std::string_view index_header);
+
 }  // namespace quorate::mount

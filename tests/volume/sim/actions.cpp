@@ -149,6 +149,7 @@ constexpr auto kActions = std::to_array<Action>({
     {"encrypted WAL", commit_to_encrypted_wal},
     {"journal", commit_by_journal_header},
     {"bare database", commit_without_journal},
+    {kPassedWalAction, commit_to_passed_wals},
 });
 
 }  // namespace

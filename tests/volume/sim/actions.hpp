@@ -12,6 +12,9 @@ struct Action {
   void (*perform)(Worker& worker);
 };
 
+// It is the last, and only for `--sync response`.
+inline constexpr std::string_view kPassedWalAction = "passed WAL";
+
 std::span<const Action> all_actions();
 
 }  // namespace quorate::volume::simulation

@@ -17,7 +17,7 @@ Result<void> Application::start(VolumeTree& tree, Shipper& shipper, ResponseGate
   announce("The command starts.");
   start_ = ++stage_.starts;
   calls_.emplace(tree, shipper, stage_.plan.sync);
-  gate_.emplace(gate);
+  gate_.emplace(gate).follow(calls_->mirrors());
   time_left_ = std::move(time_left);
   Process::current().spawn([this, epoch = shipper.state().epoch] { begin(epoch); });
   return {};

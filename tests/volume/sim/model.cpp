@@ -4,7 +4,27 @@
 
 #include <algorithm>
 
+#include "clients/volume/kernel/wal_file.hpp"
+
 namespace quorate::volume::simulation {
+
+namespace {
+
+// Returns the page of the last commit that a recovery finds, unless the database has it.
+std::string recovered_page(const std::string& bytes, const std::string& database) {
+  const auto wal = WalFile::parse(bytes, [&bytes](std::uint64_t at, std::size_t size) {
+    return OrErrno<std::string>(bytes.substr(std::min(at, bytes.size()), size));
+  });
+  std::string page;
+  for (std::uint64_t number = 0; wal; ++number) {
+    const std::string frame = wal->frame(number);
+    if (field_at(frame, 0) == 0 || !wal->is_valid(wal->header_before(number), frame)) break;
+    if (has_commit_mark(frame)) page = frame.substr(kFrameHeaderBytes);
+  }
+  return page == database ? "" : page;
+}
+
+}  // namespace
 
 void ModelFile::write(std::uint64_t offset, std::string_view written) {
   bytes.resize(std::max(bytes.size(), offset + written.size()));
@@ -41,6 +61,13 @@ OrErrno<std::array<ModelFiles, kThreads>> read_model(VolumeTree& tree) {
     *file = {.mode = status->st_mode,
              .bytes = std::move(*bytes),
              .attribute = tree.attribute(inode, kModelAttribute).value_or("")};
+  }
+  for (ModelFiles& own : model) {
+    for (const auto& [name, file] : own) {
+      if (name.ends_with("-passed.db-wal"))
+        file->bytes =
+            recovered_page(file->bytes, own.at(std::string(database_of_wal(name)))->bytes);
+    }
   }
   return model;
 }

@@ -17,7 +17,7 @@ inline constexpr const char* kModelAttribute = "user.note";
 
 struct ModelFile {
   std::uint32_t mode = 0;
-  // Or the target of a symbolic link.
+  // Or the target of a symbolic link. Of a WAL that bypasses FUSE, only the page that counts.
   std::string bytes = {};
   std::string attribute = {};
 

@@ -21,7 +21,7 @@ std::set<std::string_view> choose_names(const auto& kinds, int per_thousand, sim
 Plan::Plan(std::uint64_t seed) {
   sim::Random dice(~seed);
   faults = choose_names(all_faults(), 200, dice);
-  actions = choose_names(all_actions(), 600, dice);
+  actions = choose_names(all_actions().first(all_actions().size() - 1), 600, dice);
   for (const Fault& fault : all_faults()) {
     // The simulated cluster restores only while it is calm.
     if (fault.kind == Fault::Kind::of_nodes && faults.contains("restore")) faults.erase(fault.name);
@@ -33,6 +33,10 @@ Plan::Plan(std::uint64_t seed) {
   if (dice.chance(150))
     lasting_fault = all_lasting_faults()[dice.next() % all_lasting_faults().size()].name;
   if (sync == SyncMode::commit && dice.chance(300)) sync = SyncMode::fsync;
+  if (sync == SyncMode::response && dice.chance(500)) {
+    if (dice.chance(500)) actions.clear();
+    actions.insert(kPassedWalAction);
+  }
 }
 
 }  // namespace quorate::volume::simulation

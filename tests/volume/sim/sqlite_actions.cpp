@@ -1,6 +1,8 @@
 #include "tests/volume/sim/sqlite_actions.hpp"
 
+#include <array>
 #include <map>
+#include <utility>
 
 #include "clients/volume/kernel/rollback_journal.hpp"
 #include "engines/sqlite/pages/wal_format.hpp"
@@ -109,7 +111,84 @@ void commit_by_write(Worker& worker, std::string_view ending, std::string_view b
   worker.release(file);
 }
 
+// A database of one page, whose WAL and index only the host's mirror reads.
+class PassedDatabase {
+ public:
+  PassedDatabase(Worker& worker, const std::string& name)
+      : worker_(worker), database_(worker.open(name)), wal_(worker.open(name + "-wal")) {
+    checkpoint();
+    worker.truncate(wal_, 0);
+    publish(0);
+    const auto reader_of = [](const std::shared_ptr<ModelFile>& file) {
+      return [file](std::uint64_t at, std::size_t size) -> OrErrno<std::string> {
+        return file->bytes.substr(std::min(at, file->bytes.size()), size);
+      };
+    };
+    worker.calls.mirrors().follow(wal_.handle->inode, reader_of(backing_), reader_of(index_));
+  }
+
+  void commit() {
+    if (wal_.model->bytes.empty()) {
+      publish(0);
+      worker_.call([this] { backing_->write(0, new_wal_header()); });
+      valid_ = backing_->bytes.substr(kWalHeaderBytes - kFrameHeaderBytes, kFrameHeaderBytes);
+    }
+    std::string page = noise(kSimulatedWal.page_bytes);
+    const auto end = frames_ + static_cast<std::uint32_t>(random().between(1, 3));
+    for (std::uint32_t frame = frames_; frame < end; ++frame) {
+      page.replace(random().between(0, 4'000), 20, noise(20));
+      const std::string blank = big_endian_words({1, frame + 1 == end ? 1U : 0U, 0, 0, 0, 0});
+      valid_ = mount::valid_frame_header(backing_->bytes.substr(0, kWalHeaderBytes), valid_,
+                                         blank + page);
+      const std::string bytes = (random().chance(100) ? blank : valid_) + page;
+      worker_.call([&] { backing_->write(kSimulatedWal.offset_of(frame), bytes); });
+    }
+    wal_.model->bytes = page;
+    worker_.call([&] { publish(end); });
+  }
+
+  // The next commit restarts the WAL.
+  void checkpoint() {
+    if (!wal_.model->bytes.empty())
+      worker_.write(database_, 0, std::exchange(wal_.model->bytes, {}));
+  }
+
+  void close() {
+    worker_.calls.mirrors().unfollow(wal_.handle->inode);
+    worker_.release(wal_);
+    worker_.release(database_);
+  }
+
+ private:
+  void publish(std::uint32_t frames) {
+    frames_ = frames;
+    const std::array<std::uint32_t, 12> words{3'007'000, 0, ++changes_, 0, frames};
+    index_->bytes.assign(reinterpret_cast<const char*>(words.data()), sizeof(words));
+  }
+
+  Worker& worker_;
+  Worker::OpenFile database_;
+  Worker::OpenFile wal_;
+  std::shared_ptr<ModelFile> backing_ = std::make_shared<ModelFile>();
+  std::shared_ptr<ModelFile> index_ = std::make_shared<ModelFile>();
+  std::string valid_;
+  std::uint32_t frames_ = 0;
+  std::uint32_t changes_ = 0;
+};
+
 }  // namespace
+
+void commit_to_passed_wals(Worker& worker) {
+  std::array databases{PassedDatabase(worker, worker.own_name("a-passed.db")),
+                       PassedDatabase(worker, worker.own_name("b-passed.db"))};
+  do {
+    PassedDatabase& database = databases.at(random().between(0, 1));
+    database.commit();
+    if (random().chance(200)) database.checkpoint();
+    if (random().chance(300)) worker.acknowledge();
+  } while (random().chance(800));
+  for (PassedDatabase& database : databases) database.close();
+}
 
 void commit_to_wal(Worker& worker) {
   write_transaction(worker, false);

@@ -11,5 +11,6 @@ void commit_blank_frame(Worker& worker);
 void commit_to_encrypted_wal(Worker& worker);
 void commit_by_journal_header(Worker& worker);
 void commit_without_journal(Worker& worker);
+void commit_to_passed_wals(Worker& worker);
 
 }  // namespace quorate::volume::simulation

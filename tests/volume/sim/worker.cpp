@@ -27,7 +27,8 @@ Worker::OpenFile Worker::open(const std::string& name, int flags) {
   call([&] {
     VolumeTree& tree = calls.tree();
     const OrErrno<struct stat> status =
-        is_new ? tree.create(kRootInode, name, {.mode = kMode}) : tree.lookup(kRootInode, name);
+        is_new ? calls.create_to_open(kRootInode, name, {.mode = kMode})
+               : tree.lookup(kRootInode, name);
     inode = application.expect(status).st_ino;
   });
   return {.model = model, .handle = calls.open(inode, flags, is_new)};

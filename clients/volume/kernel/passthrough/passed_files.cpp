@@ -1,0 +1,163 @@
+#include "clients/volume/kernel/passthrough/passed_files.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <chrono>
+#include <system_error>
+#include <utility>
+
+#include "clients/volume/kernel/passthrough/shared_lock.hpp"
+
+namespace quorate::volume {
+namespace {
+
+constexpr std::string_view kWalIndexSuffix = "-shm";
+// Each change of the volume reads the index of each.
+constexpr std::ptrdiff_t kMaxPassedWals = 8;
+// It is copied while its opening waits.
+constexpr std::int64_t kMaxAdoptedWalBytes = 64L * 1024 * 1024;
+// SQLite would not hear of a lack of space.
+constexpr std::uint64_t kMinFreeBytesToPass = 1024UL * 1024 * 1024;
+// With the shipper's delay, that leaves a quarter of the promised 100 ms for the commit.
+constexpr std::chrono::milliseconds kMirrorPause{25};
+
+std::string why_not_passed(int error) {
+  if (error == EPERM || error == ENOTTY || error == EINVAL || error == EOPNOTSUPP || error == ELOOP)
+    return "passthrough requires root, Linux 6.9, and a cache that is not on overlayfs";
+  return "the cache has failed: " + std::generic_category().message(error);
+}
+
+}  // namespace
+
+std::shared_ptr<PassedFiles::Passed> PassedFiles::find(InodeId inode) {
+  if (!is_wanted_) return nullptr;
+  const MutexLock lock(mutex_);
+  const auto found = files_.find(inode);
+  return found == files_.end() ? nullptr : found->second;
+}
+
+std::shared_ptr<const BackingFile> PassedFiles::backing_of(InodeId inode) {
+  const std::shared_ptr<Passed> file = find(inode);
+  return file ? file->backing : nullptr;
+}
+
+WalReader PassedFiles::reader_of(InodeId inode) {
+  std::shared_ptr<const BackingFile> backing = backing_of(inode);
+  return backing ? std::bind_front(&BackingFile::read, std::move(backing)) : WalReader();
+}
+
+InodeId PassedFiles::sibling_of(const FileName& name, std::string_view suffix,
+                                std::string_view other_suffix) {
+  if (!name.name.ends_with(suffix)) return 0;
+  const std::string stem = name.name.substr(0, name.name.size() - suffix.size());
+  const OrErrno<struct stat> status =
+      calls_.tree().find(name.directory, stem + std::string(other_suffix));
+  return status ? status->st_ino : 0;
+}
+
+bool PassedFiles::is_opened_by_sqlite(const FileHandle& handle, const FileName& name,
+                                      std::uint32_t thread) {
+  const InodeId database = handle.use.reads_and_writes ? sibling_of(name, kWalSuffix, "") : 0;
+  if (database == 0) return false;
+  if (holds_shared_lock(thread, database_of_wal(name.name), database)) return true;
+  const MutexLock lock(mutex_);
+  report(
+      "A WAL is written through FUSE, since its program shares no WAL index, or cannot be "
+      "inspected.");
+  return false;
+}
+
+FileRoute PassedFiles::open(FileHandle& handle, std::uint32_t thread) {
+  if (!is_wanted_) return {};
+  const FileName name = calls_.tree().name_of(handle.inode).value_or(FileName{});
+  const bool is_sqlite = is_opened_by_sqlite(handle, name, thread);
+  const std::shared_ptr<Passed> file = join(handle.inode, name, is_sqlite);
+  if (const InodeId wal = sibling_of(name, kWalIndexSuffix, kWalSuffix))
+    calls_.mirrors().set_index(wal, reader_of(handle.inode));
+  if (!file) return {};
+  handle.bypasses = file->is_wal && is_sqlite;
+  if (handle.bypasses) {
+    const MutexLock lock(file->mutex);
+    file->has_tail = true;
+    if (file->bypassing_handles++ == 0)
+      calls_.mirrors().follow(handle.inode, reader_of(handle.inode),
+                              reader_of(sibling_of(name, kWalSuffix, kWalIndexSuffix)));
+  }
+  return {.backing_id = file->backing->id(),
+          .is_served = file->is_wal && !is_sqlite && handle.use.file != nullptr};
+}
+
+// Returns null if the file is not passed, and stays so.
+std::shared_ptr<PassedFiles::Passed> PassedFiles::join(InodeId inode, const FileName& name,
+                                                       bool is_sqlites_wal) {
+  const MutexLock lock(mutex_);
+  if (const auto found = files_.find(inode); found != files_.end()) {
+    ++found->second->handles;
+    return found->second;
+  }
+  const bool is_index = files_.contains(sibling_of(name, kWalIndexSuffix, kWalSuffix));
+  if ((!is_sqlites_wal && !is_index) || calls_.count_handles(inode) != 1) return nullptr;
+  std::string obstacle = is_index ? "" : obstacle_for_wal(inode, name);
+  OrErrno<std::shared_ptr<BackingFile>> backing;
+  if (obstacle.empty()) backing = BackingFile::create(calls_.tree(), inode, device_);
+  if (!backing) obstacle = why_not_passed(backing.error());
+  if (!obstacle.empty()) {
+    report("A WAL is written through FUSE, since " + obstacle + ".");
+    return nullptr;
+  }
+  report("A WAL bypasses FUSE.");
+  if (!thread_.joinable())
+    thread_ = std::jthread(std::bind_front(&PassedFiles::catch_up_regularly, this));
+  const auto file = std::make_shared<Passed>();
+  file->backing = std::move(*backing);
+  file->is_wal = !is_index;
+  file->handles = 1;
+  return files_[inode] = file;
+}
+
+std::string PassedFiles::obstacle_for_wal(InodeId inode, const FileName& name) {
+  VolumeTree& tree = calls_.tree();
+  if (tree.is_local(inode)) return "it is local";
+  if (std::ranges::count_if(files_, [](const auto& each) { return each.second->is_wal; }) >=
+      kMaxPassedWals)
+    return std::to_string(kMaxPassedWals) + " others bypass it";
+  const InodeId index = sibling_of(name, kWalSuffix, kWalIndexSuffix);
+  if (!files_.contains(index) && calls_.count_handles(index) != 0)
+    return "another program has its index open";
+  const OrErrno<struct stat> status = tree.status(inode);
+  if (!status || status->st_size > kMaxAdoptedWalBytes) return "it was large when it was opened";
+  const OrErrno<struct statvfs> space = tree.space();
+  if (!space || space->f_bavail * space->f_frsize < kMinFreeBytesToPass)
+    return "the volume has less than 1 GiB of room";
+  return "";
+}
+
+void PassedFiles::report(const std::string& sentence) {
+  if (reported_.insert(sentence).second) spdlog::info("{}", sentence);
+}
+
+void PassedFiles::release(const FileHandle& handle) {
+  const std::shared_ptr<Passed> file = find(handle.inode);
+  if (!file) return;
+  if (handle.bypasses) {
+    const MutexLock lock(file->mutex);
+    if (--file->bypassing_handles == 0) calls_.mirrors().unfollow(handle.inode);
+  }
+  const MutexLock lock(mutex_);
+  if (--file->handles == 0) files_.erase(handle.inode);
+}
+
+// A recovery may have accepted those frames, and the next commit then builds on them.
+bool PassedFiles::copy_tail(InodeId inode, Passed& file) {
+  if (file.bypassing_handles != 0 || !std::exchange(file.has_tail, false)) return true;
+  return calls_.mirrors().copy_whole(inode, std::bind_front(&BackingFile::read, file.backing));
+}
+
+// For commits that nobody waits for.
+void PassedFiles::catch_up_regularly(const std::stop_token& stop) {
+  while (!stop.stop_requested() && calls_.mirrors().catch_up())
+    std::this_thread::sleep_for(kMirrorPause);
+}
+
+}  // namespace quorate::volume

@@ -1,0 +1,94 @@
+// Decides which WALs bypass FUSE, with their indexes, and keeps their backing files. Decision 0047
+// has the reasons.
+//
+// The kernel wants all handles of a file on its backing file, or none. So a file is passed from its
+// first opening to its last closing. Writes of programs other than SQLite still arrive as requests,
+// and go to both the tree and the backing file.
+//
+// Threads: any.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <thread>
+
+#include "clients/volume/kernel/passthrough/backing_file.hpp"
+#include "clients/volume/kernel/volume_calls.hpp"
+
+namespace quorate::volume {
+
+struct FileRoute {
+  // 0 unless the file is passed.
+  int backing_id = 0;
+  // The handle's reads and writes arrive as requests nevertheless.
+  bool is_served = false;
+};
+
+class PassedFiles {
+ public:
+  // Without `is_wanted`, no file is passed.
+  PassedFiles(VolumeCalls& calls, bool is_wanted) : calls_(calls), is_wanted_(is_wanted) {}
+  // The descriptor of /dev/fuse, before the first request.
+  void set_device(int device) { device_ = device; }
+  VolumeCalls& calls() { return calls_; }
+  bool is_wanted() const { return is_wanted_; }
+
+  // These two come right after VolumeCalls::open(), and before its release().
+  FileRoute open(FileHandle& handle, std::uint32_t thread) EXCLUDES(mutex_);
+  void release(const FileHandle& handle) EXCLUDES(mutex_);
+
+  // Returns null unless the file is passed.
+  std::shared_ptr<const BackingFile> backing_of(InodeId inode) EXCLUDES(mutex_);
+  // Makes a change in the tree. If the file is passed, `repeat` then makes it in the backing file.
+  template <typename Change, typename Repeat>
+  std::invoke_result_t<Change> change(InodeId inode, const Change& in_tree, const Repeat& repeat) {
+    const std::shared_ptr<Passed> file = find(inode);
+    if (!file) return in_tree();
+    const MutexLock lock(file->mutex);
+    if (!copy_tail(inode, *file)) return std::unexpected(kNeverCommitted);
+    auto outcome = in_tree();
+    if (!outcome) return outcome;
+    if (const OrErrno<void> done = repeat(*file->backing); !done)
+      return std::unexpected(done.error());
+    return outcome;
+  }
+
+ private:
+  struct Passed {
+    std::shared_ptr<BackingFile> backing;
+    bool is_wal = false;
+    // PassedFiles::mutex_ guards it.
+    std::size_t handles = 0;
+
+    Mutex mutex;
+    std::size_t bypassing_handles GUARDED_BY(mutex) = 0;
+    // The tree may lack frames that were not published.
+    bool has_tail GUARDED_BY(mutex) = false;
+  };
+
+  std::shared_ptr<Passed> find(InodeId inode) EXCLUDES(mutex_);
+  // Returns 0 if there is none.
+  InodeId sibling_of(const FileName& name, std::string_view suffix, std::string_view other_suffix);
+  bool is_opened_by_sqlite(const FileHandle& handle, const FileName& name, std::uint32_t thread);
+  std::shared_ptr<Passed> join(InodeId inode, const FileName& name, bool is_sqlites_wal)
+      EXCLUDES(mutex_);
+  std::string obstacle_for_wal(InodeId inode, const FileName& name) REQUIRES(mutex_);
+  void report(const std::string& sentence) REQUIRES(mutex_);
+  WalReader reader_of(InodeId inode) EXCLUDES(mutex_);
+  bool copy_tail(InodeId inode, Passed& file) REQUIRES(file.mutex);
+  void catch_up_regularly(const std::stop_token& stop);
+
+  VolumeCalls& calls_;
+  const bool is_wanted_;
+  int device_ = -1;
+  Mutex mutex_;
+  std::map<InodeId, std::shared_ptr<Passed>> files_ GUARDED_BY(mutex_);
+  std::set<std::string> reported_ GUARDED_BY(mutex_);
+  std::jthread thread_ GUARDED_BY(mutex_);
+};
+
+}  // namespace quorate::volume
