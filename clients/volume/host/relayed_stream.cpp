@@ -3,7 +3,6 @@
 #include <sys/socket.h>
 
 #include <algorithm>
-#include <array>
 #include <cerrno>
 
 namespace quorate::volume {
@@ -55,8 +54,12 @@ bool RelayedStream::advance() {
 bool RelayedStream::read() {
   const std::size_t wanted = room();
   if (has_read_end_ || !source_.is_readable || wanted == 0) return false;
-  std::array<char, kMaxChunkBytes> buffer;
-  const ssize_t size = ::recv(source_.socket.get(), buffer.data(), wanted, 0);
+  ssize_t size = 0;
+  std::string bytes;
+  bytes.resize_and_overwrite(wanted, [&](char* buffer, std::size_t) {
+    size = ::recv(source_.socket.get(), buffer, wanted, 0);
+    return std::max<ssize_t>(size, 0);
+  });
   if (size < 0 && errno == EAGAIN) {
     source_.is_readable = false;
     return false;
@@ -64,9 +67,9 @@ bool RelayedStream::read() {
   if (size < 0) source_.is_reset = source_.is_broken = true;
   has_read_end_ = size <= 0;
   if (size > 0) last_read_ = SteadyTime::clock::now();
+  if (bytes.size() < wanted - wanted / 4) bytes.shrink_to_fit();
   chunks_.push_back(
-      {.bytes = std::string(buffer.data(), buffer.data() + std::max<ssize_t>(size, 0)),
-       .ticket = gate_ != nullptr ? gate_->take_ticket() : 0});
+      {.bytes = std::move(bytes), .ticket = gate_ != nullptr ? gate_->take_ticket() : 0});
   set_buffered(buffered_bytes_ + chunks_.back().bytes.size());
   return true;
 }
