@@ -21,6 +21,7 @@ constexpr std::chrono::milliseconds kCollectionPause{10};
 constexpr std::chrono::milliseconds kSharingPause{20};
 // For so long after somebody has waited beside a large write, its backlog stays short.
 constexpr std::chrono::seconds kCrowdedTime{1};
+constexpr std::chrono::milliseconds kMaxCrowdedPause{10};
 // The shipper has a thread for each.
 constexpr std::size_t kMaxCommitsInFlight = 2;
 
@@ -111,13 +112,21 @@ class BatchShipper final : public Shipper, private TreeUplink {
 
   // The shipper's threads commit, so that the writer can fill the next batch meanwhile. But others
   // would have to wait for both.
-  bool wait_for_room(std::uint64_t batch) override EXCLUDES(mutex_) {
+  bool wait_for_room(std::uint64_t batch, bool is_bulk) override EXCLUDES(mutex_) {
     const MutexLock lock(mutex_);
     full_ = std::max(full_, batch);
     wake_threads();
     ++blocked_writers_;
-    while (!is_released_ && (is_stopped_ || (is_crowded() ? committed_ : taken_) < batch))
+    const SteadyTime began = SteadyTime::clock::now();
+    while (!is_released_ &&
+           (is_stopped_ || (is_bulk && is_crowded() ? committed_ : taken_) < batch))
       progress_.wait(mutex_);
+    // The others get as much time for themselves.
+    const SteadyTime now = SteadyTime::clock::now();
+    const SteadyTime resumption =
+        now + std::min<SteadyTime::duration>(now - began, kMaxCrowdedPause);
+    while (is_bulk && is_crowded() && !is_released_ && progress_.wait_until(mutex_, resumption))
+      continue;
     --blocked_writers_;
     return !is_released_;
   }

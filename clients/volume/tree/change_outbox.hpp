@@ -19,8 +19,8 @@ class TreeUplink {
   virtual void notice_changes() = 0;
 
   // The others block, without the tree's lock. False and nullopt mean that shipping has stopped.
-  // The batch is full. Returns once the next may be filled.
-  virtual bool wait_for_room(std::uint64_t batch) = 0;
+  // The batch is full, or has enough of a large write. Returns once the next may be filled.
+  virtual bool wait_for_room(std::uint64_t batch, bool is_bulk) = 0;
   // Returns the blocks as the cluster has them after this batch or a later one.
   virtual std::optional<std::vector<Change>> fetch_after(std::uint64_t batch,
                                                          const std::vector<BlockPlace>& wanted) = 0;

@@ -20,7 +20,9 @@ OrObstacle<void> FileContents::check_change(std::uint64_t offset, std::uint64_t 
   if (!inode_.is_replicated) return {};
   if (!tree_.can_grow_by(std::max(offset + size, inode_.size) - inode_.size))
     return lack_space(kAtSizeLimit);
-  if (!tree_.has_room_in(inode_.id)) return blocked_by(Obstacle::Kind::no_room);
+  if (!tree_.has_room_in(inode_.id))
+    return blocked_by(tree_.unsent().has_bulk_of(inode_.id) ? Obstacle::Kind::bulk
+                                                            : Obstacle::Kind::no_room);
   return {};
 }
 

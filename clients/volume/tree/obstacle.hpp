@@ -16,6 +16,8 @@ struct Obstacle {
     refusal,
     // Too much is unsent.
     no_room,
+    // The same, for a file of which much is unsent.
+    bulk,
     // Another directory is being moved into or out of a local path.
     other_move,
     // The cache lacks the right bytes at `place`.

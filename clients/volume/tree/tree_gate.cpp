@@ -67,7 +67,7 @@ int TreeGate::overcome(const Obstacle& obstacle) {
   const std::uint64_t batch = taken_ + 1;
   TreeUplink& uplink = *uplink_;
   const MutexUnlock unlocked(mutex_);
-  return uplink.wait_for_room(batch) ? 0 : EIO;
+  return uplink.wait_for_room(batch, obstacle.kind == Obstacle::Kind::bulk) ? 0 : EIO;
 }
 
 bool TreeGate::is_damaged(BlockPlace place) {
