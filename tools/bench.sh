@@ -22,7 +22,7 @@ command_bench() {
       exec /usr/bin/python3 -m "tests.bench.$1" "${@:2}"
       ;;
     app)
-      install_packages "${TEST_PACKAGES[@]}"
+      install_packages "${TEST_PACKAGES[@]}" rsync
       install_postgres
       build release quorate quorate-delay
       QUORATE_BENCH_POSTGRES=${QUORATE_BENCH_POSTGRES:-$(postgres_programs)} exec /usr/bin/python3 -m tests.bench.app "${@:2}"

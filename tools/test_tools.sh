@@ -288,7 +288,11 @@ install_prometheus() {
 # What a test group needs besides the packages of all.
 install_for_group() {
   case $1 in
-    bench | contract) install_postgres ;;
+    bench)
+      install_postgres
+      install_packages rsync
+      ;;
+    contract) install_postgres ;;
     chaos) install_patroni ;;
     cluster) install_packages "${CHAOS_PACKAGES[@]}" ;;
     mount)

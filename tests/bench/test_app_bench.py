@@ -18,9 +18,9 @@ def ratios_of(*arguments: object) -> list[str]:
 
 
 def test_every_part_runs_on_every_target() -> None:
-    ratios = ratios_of("--delays=0", "--rounds=1", "--workers=1", "--large-mb=2",
-                       "--parts", "transfer", "transfers", "pages", "reads", "uploads", "large")
-    assert len(ratios) == 9, ratios
+    ratios = ratios_of("--delays=0", "--rounds=1", "--workers=1", "--large-mb=2", "--small-files=5", "--parts",
+                       "transfer", "transfers", "pages", "reads", "uploads", "rsync", "copy", "download", "large")
+    assert len(ratios) == 14, ratios
 
 
 def test_two_builds_are_compared_over_delayed_links_with_their_best_workers() -> None:

@@ -34,9 +34,9 @@ class Load:
 class Burst:
     rate: float
     # The cores that were busy with the service and the servers, with the clients, and with delaying the links.
-    server_cores: float
-    client_cores: float
-    relay_cores: float
+    server_cores: float = 0
+    client_cores: float = 0
+    relay_cores: float = 0
 
 
 class Clients:

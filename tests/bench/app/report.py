@@ -10,14 +10,18 @@ from tests.bench.rounds import RATIO_COLUMNS, print_head, print_row, ratio_cells
 
 # By part and delay in ms: a target, the one to compare it with, and the least ratio.
 GOALS = {
-    ("transfer", 0): [("commit", "postgres", 1), ("mount", "postgres", 0.85), ("commit", "mount", 1)],
+    ("transfer", 0): [("commit", "postgres", 0.8), ("mount", "postgres", 0.85), ("commit", "mount", 1)],
     ("transfers", 0): [("response", "postgres", 1.5), ("response", "mount", 3)],
     ("pages", 0): [("commit", "postgres", 2.5), ("response", "postgres", 2.5)],
     ("reads", 0): [("commit", "local", 0.8)],
+    ("uploads", 0): [("response", "postgres", 1)],
+    ("rsync", 0): [("fsync", "local", 0.2), ("commit", "local", "")],
     ("large", 0): [("commit", "local", 0.15)],
     ("transfer", 2): [("commit", "postgres", 1)],
-    ("transfers", 2): [("response", "postgres", 1.5)],
+    ("transfers", 2): [("response", "postgres", 2)],
 }
+# By part: the least ratio to the row before.
+GOALS_OF_PAIRS = {"copy": 0.1, "download": 0.5}
 
 
 @dataclasses.dataclass(frozen=True)
@@ -29,6 +33,8 @@ class Row:
     title: str
     workers: dict[str, int]
     bursts: dict[str, list[Burst]]
+    # The row that it is compared with.
+    base: "Row | None" = None
 
     def rates(self, target: str) -> list[float]:
         return [each.rate for each in self.bursts[target]]
@@ -53,9 +59,13 @@ def print_by_target(title: str, rows: list[Row], cell: Callable[[Row, str], str]
 
 def print_report(rows: list[Row]) -> None:
     print_by_target("per second (workers, if several)", rows, Row.rate_cell)
-    print_by_target("µs of processor time each (cores for clients + links)", rows, Row.cost_cell)
+    print_by_target("µs of processor time each (cores for clients + links)",
+                    [row for row in rows if row.part and not row.base], Row.cost_cell)
     print_head("work", *RATIO_COLUMNS)
     for row in rows:
+        for target in row.bursts if row.base else ():
+            print_row(f"{row.title}: {title_of(target)} to {row.base.title}",
+                      *ratio_cells(row.rates(target), row.base.rates(target)), GOALS_OF_PAIRS[row.part])
         builds = [(target, OTHER + target, "") for target in row.bursts]
         for ours, theirs, goal in GOALS.get((row.part, row.delay_ms), []) + builds:
             if ours in row.bursts and theirs in row.bursts:

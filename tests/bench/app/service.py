@@ -7,16 +7,19 @@ worker, so one service can be measured with any number of them. HTTP is minimal,
 import contextlib
 import functools
 import os
+import pathlib
 import random
 import select
 import socket
+import subprocess
 import sys
+import tempfile
 
 from tests.bench.bank import Bank, connect
 
 READY = "The bank is open."
 MB = 1_000_000
-NOISE_BYTES, RECEIVE_BYTES = 32 * MB, 100_000
+NOISE_BYTES, RECEIVE_BYTES, SMALL_FILE_BYTES = 32 * MB, 100_000, 2_000
 
 
 @functools.cache
@@ -27,6 +30,21 @@ def noise() -> memoryview:
 def random_bytes(size: int) -> memoryview:
     start = random.randrange(NOISE_BYTES - size)
     return noise()[start:start + size]
+
+
+@functools.cache
+def small_files(count: int) -> str:
+    """Returns a directory beside the benchmark's data."""
+    directory = tempfile.mkdtemp(dir=os.environ["QUORATE_BENCH_SITE"])
+    for number in range(count):
+        pathlib.Path(directory, str(number)).write_bytes(random_bytes(SMALL_FILE_BYTES))
+    return directory
+
+
+def send_download(connection: socket.socket, megabytes: int) -> None:
+    connection.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n" % (megabytes * MB))
+    for _ in range(megabytes):
+        connection.sendall(random_bytes(MB))
 
 
 def send(connection: socket.socket, first_line: bytes, body: bytes = b"") -> None:
@@ -54,6 +72,9 @@ def handle(bank: Bank, path: bytes, body: bytes) -> object:
             return bank.upload(body)
         case [b"file", megabytes]:
             return bank.store_file(random_bytes(MB) for _ in range(int(megabytes)))
+        case [b"rsync", count]:
+            copy = f"{bank.uploads}/{random.randbytes(16).hex()}"
+            return subprocess.run(["rsync", "-a", f"{small_files(int(count))}/", copy], check=True).returncode
         case [b"audit"]:
             return bank.audit()
     raise ValueError(path)
@@ -67,8 +88,11 @@ def work(bank: Bank, parent: socket.socket) -> None:
         for ready, _ in poller.poll():
             if ready in clients:
                 try:
-                    result = handle(bank, *receive(clients[ready]))
-                    send(clients[ready], b"HTTP/1.1 200 OK", b"%a" % (result,))
+                    path, body = receive(clients[ready])
+                    if path.startswith(b"/download/"):
+                        send_download(clients[ready], int(path.rpartition(b"/")[2]))
+                    else:
+                        send(clients[ready], b"HTTP/1.1 200 OK", b"%a" % (handle(bank, path, body),))
                 except (EOFError, ConnectionError):
                     poller.unregister(ready)
                     clients.pop(ready).close()

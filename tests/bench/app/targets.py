@@ -1,6 +1,7 @@
 """Starts the service on each kind of storage."""
 
 import contextlib
+import os
 import pathlib
 import select
 import subprocess
@@ -9,11 +10,13 @@ import sys
 from tests.bench.app.service import READY
 from tests.bench.servers import BINARY, LONG_LEASE_MS, PATIENCE_S, Host, Mount, Site, start_postgres, start_quorate
 
-ON_QUORATE = {"commit": "`--sync commit`", "response": "`--sync response`", "mount": "exclusive mount",
-              "shared": "shared mount"}
+ON_QUORATE = {"commit": "`--sync commit`", "fsync": "`--sync fsync`", "response": "`--sync response`",
+              "mount": "exclusive mount", "shared": "shared mount"}
 TARGETS = {"local": "local file", **ON_QUORATE, "postgres": "PostgreSQL"}
 # The prefix of targets on the build that this one is compared with.
 OTHER = "other "
+# Of the services on volumes, by their public ports.
+PRIVATE_PORTS: dict[int, int] = {}
 
 
 def title_of(target: str) -> str:
@@ -43,7 +46,9 @@ def start_on_quorate(site: Site, binary: pathlib.Path, targets: list[str], accou
         else:
             private = site.free_port() if target == "response" else public
             flags = ["--port", f"127.0.0.1:{public}:{private}"] if target == "response" else []
+            PRIVATE_PORTS[public] = private
             host = Host(urls, cluster.folder, target, target, "--sync", target, *flags,
+                        QUORATE_BENCH_SITE=str(site.directory),
                         command=service("{dir}/bank", private, accounts, "{dir}/uploads"))
         host.command[host.command.index(BINARY)] = binary
         hosts.append(site.enter_context(contextlib.closing(host)).start())
@@ -60,13 +65,16 @@ def start_on_quorate(site: Site, binary: pathlib.Path, targets: list[str], accou
 def start_services(site: Site, targets: list[str], accounts: int, other: pathlib.Path | None) -> dict[str, int]:
     """Returns their ports."""
     ports = {}
+    os.environ["QUORATE_BENCH_SITE"] = str(site.directory)
     if "local" in targets:
         directory = site.new_directory()
         ports["local"] = start_plain(site, directory / "bank", accounts, directory / "uploads")
     if ours := [target for target in targets if target in ON_QUORATE]:
         ports |= start_on_quorate(site, BINARY, ours, accounts)
         if other:
-            theirs = start_on_quorate(site, other.absolute(), ours, accounts)
+            usage = subprocess.run([other.absolute(), "run", "--help"], capture_output=True, text=True).stdout
+            known = [target for target in ours if target != "fsync" or "|fsync|" in usage]
+            theirs = start_on_quorate(site, other.absolute(), known, accounts)
             ports |= {OTHER + target: port for target, port in theirs.items()}
     if "postgres" in targets:
         ports["postgres"] = start_plain(site, start_postgres(site), accounts)
