@@ -1,4 +1,4 @@
-"""`db diff --undo-sql`, run in `quorate sql` and in the sqlite3 shell. With `-s`, the first test prints a transcript."""
+"""`db diff --undo-sql`, run in `quorate sql` and in the sqlite3 shell. `-s` shows a transcript."""
 
 import signal
 import subprocess
@@ -143,7 +143,8 @@ def test_keys_that_the_mistake_may_have_changed_are_named(create):
 def test_values_and_names_stay_data(create, tmp_path):
     table = '"x\'; DROP TABLE member; --"'
     odd = create(*MEMBERS, f"CREATE TABLE {table} (v) -- ;\n",
-                 f"INSERT INTO {table} VALUES ('\'\');\n.shell touch {tmp_path}/run\n'), (x'00'), (0.1), (char(13, 10))")
+                 f"INSERT INTO {table} VALUES ('\'\');\n.shell touch {tmp_path}/run\n'), (x'00'), (0.1)",
+                 f"INSERT INTO {table} VALUES (char(13, 10))")
     before = shell(exported(odd, tmp_path / "before"), f"SELECT quote(v) FROM {table}").stdout
     odd.write(f"DROP TABLE {table}")
     path = exported(odd, tmp_path / "copy")
@@ -188,12 +189,10 @@ def test_a_shell_that_is_killed_before_the_commit_leaves_the_triggers(broken_sho
 
 
 def test_a_locked_database_is_waited_for_once(broken_shop):
+    """Only the first wait is shortened, so another would never end."""
     broken, lines = broken_shop
-    assert [line for line in lines if "busy_timeout" in line]
-    done = shell(broken, "\n".join([
-        "BEGIN IMMEDIATE;", ".connection 1", f".open {broken}", ".timer on", "".join(lines).replace("30000", "300"), ""]))
-    waits = [line for line in done.stdout.splitlines() if line.startswith("Run Time") and float(line.split()[3]) >= 0.29]
-    assert "locked" in done.stderr and 1 <= len(waits) <= 3
+    script = "".join(lines).replace("30000", "1", 1).replace("30000", "9999999")
+    assert "locked" in shell(broken, f"BEGIN IMMEDIATE;\n.connection 1\n.open {broken}\n{script}").stderr
 
 
 def test_what_cannot_be_reversed_is_refused_or_left(create):

@@ -58,7 +58,8 @@ def schema(chance):
         CREATE VIRTUAL TABLE search USING {module};
         CREATE TRIGGER guard BEFORE INSERT ON tag WHEN new.weight < 0 BEGIN SELECT RAISE(ABORT, 'light'); END;
         INSERT INTO stock VALUES (1000);""" + "".join(
-            f"CREATE TRIGGER t{number} {event} ON post BEGIN {steps} END;" for number, (event, steps) in enumerate(triggers))
+            f"CREATE TRIGGER t{number} {event} ON post BEGIN {steps} END;"
+            for number, (event, steps) in enumerate(triggers))
 
 
 def write(database, chance, reuses_keys=True):

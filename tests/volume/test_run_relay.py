@@ -118,6 +118,28 @@ def test_each_direction_ends_by_itself_and_a_reset_stays_one(host, ports):
                 target.recv(1)
 
 
+def test_downloads_that_wait_for_a_commit_share_one_budget(cluster, host, ports):
+    def megabytes_until_blocked(end):
+        end.settimeout(QUIET_S)
+        sent = 0
+        with contextlib.suppress(TimeoutError):
+            while sent < 200 << 20:
+                sent += end.send(bytes(1 << 20))
+        return sent >> 20
+
+    owner = host(*ports.flags())
+    pairs = [ports.connect() for _ in range(6)]
+    for client, served in pairs[1:]:
+        for _ in range(400):
+            served.sendall(bytes(16_000))
+            assert len(client.recv(16_000, socket.MSG_WAITALL)) > 0
+    with outage(cluster):
+        owner.shell("echo > change")
+        # The kernel's buffers take some too.
+        unproven, *held = (megabytes_until_blocked(served) for _, served in pairs)
+    assert held[0] > unproven + 16 and sum(held) < 64 + 5 * (unproven + 12)
+
+
 def test_buffers_and_connections_are_bounded(host, ports):
     host(*ports.flags(), prefix=["prlimit", "--nofile=200:200"])
     pairs = [ports.connect() for _ in range(50)]

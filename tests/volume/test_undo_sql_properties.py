@@ -45,7 +45,7 @@ def write_later(live, oracle, chance, count):
                 # The application has given the key to its user, so the copy gets the same one.
                 key = live.execute("SELECT last_insert_rowid()").fetchone()[0]
                 sql = sql.replace("VALUES (NULL", f"VALUES ({key}")
-            print("   ", sql)
+            print("later:", sql)
             depends |= rows_changed(oracle, sql) != 1
     return depends
 
@@ -55,7 +55,8 @@ def run_script(live, script, path, chance):
     result = copy_of(live, path)
     done = run("sqlite3", "-cmd", f"PRAGMA foreign_keys = {chance.randrange(2)}", path, input=script, status=None)
     lines = done.stdout.splitlines()
-    return result, done.stderr, [line for line in lines if line.startswith(("Note: the last row", "Conflict:", "Left:"))]
+    beginnings = ("Note: the last row", "Conflict:", "Left:")
+    return result, done.stderr, [line for line in lines if line.startswith(beginnings)]
 
 
 def check_index(database):
@@ -109,7 +110,7 @@ def test_random_mistakes(node, tmp_path, seed):
             scripts = [place.run(*words, *more).stdout for more in ([], ["--skip-conflicts"])]
             print(mistake, changed)
             for count in (0, 1, 2, 4, 8, 16):
-                print("  later writes:")
+                print(f"{count} later writes")
                 live, oracle = copy_of(mistaken), copy_of(original)
                 depends = write_later(live, oracle, chance, count)
                 outcome = check_outcome(scripts, live, oracle, depends, tmp_path / "copy.db", chance)

@@ -98,7 +98,8 @@ def measure_copy(site: Site, clients: dict[str, Clients], options: argparse.Name
 
 
 def measure_download(site: Site, clients: dict[str, Clients], options: argparse.Namespace) -> list[Row]:
-    bursts = {target: [functools.partial(neighbours.download_beside_transfers, each, port, max(options.large_mb // 5, 1))
+    size = max(options.large_mb // 5, 1)
+    bursts = {target: [functools.partial(neighbours.download_beside_transfers, each, port, size)
                        for port in (PRIVATE_PORTS[each.port], each.port)]
               for target, each in among(clients, "response").items()}
     titles = ["MB of a direct download beside transfers", "MB of a relayed download beside transfers"]

@@ -121,6 +121,8 @@ class PassedDatabase {
     publish(0);
     const auto reader_of = [](const std::shared_ptr<ModelFile>& file) {
       return [file](std::uint64_t at, std::size_t size) -> OrErrno<std::string> {
+        if (random().chance(100))
+          sleep_us(random().between(0, size > kBlockBytes ? 60 * kMs : 200));
         return file->bytes.substr(std::min(at, file->bytes.size()), size);
       };
     };

@@ -4,6 +4,7 @@
 #include <future>
 #include <set>
 
+#include "clients/volume/tree/change_outbox.hpp"
 #include "clients/volume/tree/local_patterns.hpp"
 #include "core/util/waiting.hpp"
 #include "tests/idle_clock.hpp"
@@ -99,6 +100,21 @@ TEST_CASE_FIXTURE(TwoTreeHosts, "a full volume lists each name once while they a
     REQUIRE(first.tree->rename(kRootInode, name, kRootInode, name + ".old"));
   }
   CHECK(seen.size() == 300);
+}
+
+TEST_CASE_FIXTURE(TwoTreeHosts, "a large write gets little of a batch while others wait") {
+  const std::string part(128UL * 1024, 'x');
+  const InodeId large = first.put("large", "");
+  const InodeId small = first.put("small", "");
+  // From here on, exactly those writes fail that would wait for room.
+  first.shipper->release();
+  first.tree->outbox().set_crowded(true);
+  REQUIRE(first.tree->write(large, 0, part));
+  REQUIRE(first.tree->write(large, part.size(), part));
+  CHECK(!first.tree->write(large, 2 * part.size(), part));
+  CHECK(first.tree->write(small, 0, part));
+  first.tree->outbox().set_crowded(false);
+  CHECK(first.tree->write(large, 2 * part.size(), part));
 }
 
 TEST_CASE_FIXTURE(TwoTreeHosts, "what leaves a volume's local path appears whole or not at all") {
