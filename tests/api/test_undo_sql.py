@@ -134,6 +134,19 @@ def test_triggers_do_not_stand_in_for_a_direct_write_to_a_virtual_table(create, 
         assert club.rows("SELECT rowid FROM search WHERE search MATCH 'x'") == [[1], [2], [3]]
 
 
+def test_an_index_with_its_own_texts_follows_the_rows_as_they_come_back(create):
+    notes = create("CREATE TABLE note (name TEXT PRIMARY KEY, body UNIQUE)",
+                   "CREATE VIRTUAL TABLE search USING fts5 (body)",
+                   """CREATE TRIGGER added AFTER INSERT ON note WHEN new.name != 'draft'
+                      BEGIN INSERT INTO search (rowid, body) VALUES (new.rowid, new.body); END""",
+                   "CREATE TRIGGER gone AFTER DELETE ON note BEGIN DELETE FROM search WHERE rowid = old.rowid; END",
+                   "INSERT INTO note VALUES ('a', 'one'), ('b', 'two')")
+    mistake = notes.write("DELETE FROM note")
+    notes.write("INSERT INTO note VALUES ('draft', 'two')")
+    notes.execute(undo(notes, "--to", mistake, "--skip-conflicts").stdout)
+    assert notes.rows("SELECT name FROM search LEFT JOIN note ON note.rowid = search.rowid") == [["a"]]
+
+
 def test_keys_that_the_mistake_may_have_changed_are_named(create):
     club = create(*MEMBERS)
     club.write("UPDATE member SET id = id - 1")

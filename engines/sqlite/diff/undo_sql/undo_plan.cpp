@@ -145,8 +145,12 @@ class UndoPlanner {
   void add_texts(const std::string& name, const VirtualTable& index) {
     const auto texts =
         std::ranges::find(comparison_.tables(), index.text_table(), &TableDifference::name);
-    if (texts != comparison_.tables().end() && add_rows(*texts, name))
-      plan_.text_tables[texts->name] = {.name = name, .columns = index.text_columns()};
+    if (texts == comparison_.tables().end() || !add_rows(*texts, name)) return;
+    plan_.text_tables[texts->name] = {.name = name, .columns = index.text_columns()};
+    if (index.is_fed())
+      plan_.notes.push_back("The SQL gives " + name +
+                            " its earlier texts. They do not follow a row that has been edited "
+                            "since, is left, or gets another rowid.");
   }
 
   // Without this, the table's rows cannot be written at all.
@@ -200,7 +204,7 @@ class UndoPlanner {
 
   void write_notes() {
     std::vector<std::string>& notes = plan_.notes;
-    notes = plan_.left;
+    notes.insert(notes.begin(), plan_.left.begin(), plan_.left.end());
     for (const auto* const objects : {&plan_.early, &plan_.late}) {
       for (const Definition& object : *objects) {
         if (object.kind() != "index" || objects == &plan_.late)

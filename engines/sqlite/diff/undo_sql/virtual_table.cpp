@@ -173,7 +173,8 @@ bool VirtualTable::has_more_changes_than_feeders() const {
     fed.deleted += feeder.table.rows.deleted + feeder.table.rows.changed;
   }
   return std::ranges::any_of(comparison_.tables(), [&](const TableDifference& each) {
-    if (each.name != table_.listed.name + "_docsize" && each.name != table_.listed.name + "_rowid")
+    const std::string& name = table_.listed.name;
+    if (each.name != name + "_docsize" && each.name != name + "_rowid" && each.name != text_table())
       return false;
     const RowCounts rows = each.count();
     return rows.inserted > fed.inserted || rows.deleted > fed.deleted;
@@ -181,7 +182,6 @@ bool VirtualTable::has_more_changes_than_feeders() const {
 }
 
 VirtualTable::Upkeep VirtualTable::upkeep() const {
-  if (!text_columns_.empty()) return Upkeep::rows;
   const auto any_trigger = [this](const auto& holds) {
     return std::ranges::any_of(feeders_, [&holds](const Feeder& each) {
       return std::ranges::any_of(each.triggers, holds);
@@ -193,6 +193,7 @@ VirtualTable::Upkeep VirtualTable::upkeep() const {
   if (!is_dropped_ && !feeders_.empty() && feeds_content && !has_more_changes_than_feeders() &&
       std::ranges::all_of(feeders_, std::bind_front(&VirtualTable::follows_its_triggers, this)))
     return Upkeep::triggers;
+  if (!text_columns_.empty()) return Upkeep::rows;
   if (!has_changed_ && feeders_.empty() && !indexes_changed_column()) return Upkeep::none;
   // A rebuild indexes every row.
   if (!content_of(table_.object.sql).empty() && module_of(table_.object.sql).starts_with("fts") &&
