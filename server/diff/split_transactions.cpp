@@ -6,10 +6,19 @@ namespace quorate {
 
 std::shared_ptr<SplitTransactions::Transaction> SplitTransactions::follow(
     const LoggedCommit& commit, const diff::CommitEffects::BareWrite& write) {
+  constexpr std::int64_t kShortPauseUs = 50'000;
   std::shared_ptr<Transaction>& open = open_[write.file];
+  if (open && open->is_committing) {
+    const bool has_paused = commit.time_us - open->time_us > kShortPauseUs;
+    const bool starts_over = write.moves_change_counter || write.offset < open->offset;
+    open->is_committing = !has_paused && !starts_over;
+    if (has_paused && starts_over) std::exchange(open, nullptr)->has_ended = true;
+  }
   if (!open) open = std::make_shared<Transaction>(Transaction{.span = {.first = commit.index}});
   open->span.last = commit.index;
   open->time_us = commit.time_us;
+  open->offset = write.offset;
+  open->is_committing |= write.moves_change_counter;
   open->is_split |= !write.moves_change_counter;
   return open;
 }

@@ -1,6 +1,7 @@
 // With journal_mode OFF or MEMORY, a transaction reaches a volume in many commits, and nothing
-// marks its end: the pages that the next one spills look like its last ones. So only a pause
-// separates them, and a span may have several transactions.
+// marks its end. SQLite spills pages, moves its change counter, and writes the rest in ascending
+// order. What the next transaction spills looks like that rest, so only a pause separates two, and
+// a span may have several.
 #pragma once
 
 #include <cstdint>
@@ -28,8 +29,11 @@ class SplitTransactions {
  private:
   struct Transaction {
     LoggedCommit::Span span;
-    // Of its last write.
+    // These two are of its last write.
     std::int64_t time_us = 0;
+    std::uint64_t offset = 0;
+    // Since the change counter has moved, its writes have ascended without a pause.
+    bool is_committing = false;
     // If a journal comes and goes within each commit, all move the change counter.
     bool is_split = false;
     bool has_ended = false;

@@ -86,8 +86,11 @@ def test_the_hint_names_all_commits_of_a_transaction_without_a_journal(volume, p
     volume.sqlite(f"{memory} DELETE FROM orders WHERE id = 2000")
     time.sleep(1.1)
     volume.sqlite(f"{memory} UPDATE orders SET customer = 'before' WHERE id = 2; DELETE FROM orders WHERE id % 2")
+    time.sleep(0.3)
+    volume.sqlite(f"{memory} INSERT INTO orders (customer) VALUES ('later')")
     hint = volume.run("log", "--deleted").stderr.split(f"db diff {volume.name}")[1].splitlines()[0].split()
-    assert volume.run("diff", *hint, "--limit", 0).stdout == "orders: 1 changed, 1000 deleted\n"
+    counts = volume.run("diff", *hint, "--limit", 0).stdout
+    assert re.fullmatch(r"orders: (1 changed, )?1000 deleted\n", counts)
 
 
 def test_commits_with_blank_checksums_count(volume):

@@ -92,10 +92,10 @@ std::string hint_for(const JsonTree& commit, const std::string& database) {
     return "To see the last of these: " + command(index - 1, index);
   const JsonTree& span = commit.at("transaction");
   return "The file has no journal, so one transaction spans several commits. " +
-         (span.at("from").is_null()
-              ? "Without --limit, the log names their range."
-              : "These are without a pause, and may have other transactions too: " +
-                    command(span.at("from"), span.at("to")));
+         (span.at("from").is_null() ? "Without --limit, the log names their range."
+                                    : "This range is a guess. Undo it only if it shows the whole "
+                                      "mistake, and nothing else: " +
+                                          command(span.at("from"), span.at("to")));
 }
 
 }  // namespace

@@ -27,6 +27,8 @@ struct CommitEffects {
   // A write to a SQLite file of a volume that neither a journal nor a WAL covers.
   struct BareWrite {
     std::string file;
+    // The offset of the first block.
+    std::uint64_t offset = 0;
     // SQLite does this once in each transaction.
     bool moves_change_counter = false;
   };

@@ -146,9 +146,10 @@ class VolumeCommitWatch final : public CommitWatch {
     const std::optional<std::uint32_t> is = later.bare_change_counter();
     const std::optional<std::uint32_t> was =
         is ? InnerDatabase(before_, name).bare_change_counter() : is;
-    if (was)
-      effects.bare_writes.push_back(
-          {.file = names_.path_of(name), .moves_change_counter = was != is});
+    if (!was) return;
+    const ByteRange first = std::ranges::min(written.at(later.inode().id), {}, &ByteRange::begin);
+    effects.bare_writes.push_back(
+        {.file = names_.path_of(name), .offset = first.begin, .moves_change_counter = was != is});
   }
 
   void count_rows(const PathEnd& name, const WrittenRanges& written, CommitEffects& effects) {
