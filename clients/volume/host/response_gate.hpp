@@ -7,7 +7,7 @@
 #include <tuple>
 
 #include "clients/volume/host/run_permit.hpp"
-#include "clients/volume/kernel/passthrough/wal_mirrors.hpp"
+#include "clients/volume/kernel/wal_mirrors.hpp"
 #include "core/volumes/volume_rules.hpp"
 
 namespace quorate::volume {

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "clients/fuse/libfuse.hpp"
-#include "clients/volume/kernel/passthrough/passed_files.hpp"
+#include "clients/volume/kernel/passed_files.hpp"
 
 namespace quorate::volume {
 

@@ -11,9 +11,9 @@
 #include <map>
 #include <memory>
 
-#include "clients/volume/kernel/passthrough/wal_mirrors.hpp"
 #include "clients/volume/kernel/sqlite_commits.hpp"
 #include "clients/volume/kernel/sync_mode.hpp"
+#include "clients/volume/kernel/wal_mirrors.hpp"
 #include "clients/volume/sync/shipper.hpp"
 #include "core/util/checked_mutex.hpp"
 #include "core/volumes/volume_rules.hpp"

@@ -11,7 +11,7 @@
 #include <optional>
 
 #include "clients/fuse/fuse_session.hpp"
-#include "clients/volume/kernel/passthrough/passed_files.hpp"
+#include "clients/volume/kernel/passed_files.hpp"
 
 namespace quorate::volume {
 

@@ -1,4 +1,4 @@
-#include "clients/volume/kernel/passthrough/shared_lock.hpp"
+#include "clients/volume/kernel/shared_lock.hpp"
 
 #include <filesystem>
 #include <fstream>

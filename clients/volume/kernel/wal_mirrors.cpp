@@ -1,4 +1,4 @@
-#include "clients/volume/kernel/passthrough/wal_mirrors.hpp"
+#include "clients/volume/kernel/wal_mirrors.hpp"
 
 #include <algorithm>
 #include <system_error>

@@ -1,4 +1,4 @@
-#include "clients/volume/kernel/passthrough/backing_file.hpp"
+#include "clients/volume/kernel/backing_file.hpp"
 
 #include <sys/ioctl.h>
 #include <sys/stat.h>

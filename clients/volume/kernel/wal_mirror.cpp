@@ -1,4 +1,4 @@
-#include "clients/volume/kernel/passthrough/wal_mirror.hpp"
+#include "clients/volume/kernel/wal_mirror.hpp"
 
 #include <fcntl.h>
 

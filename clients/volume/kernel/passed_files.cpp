@@ -1,4 +1,4 @@
-#include "clients/volume/kernel/passthrough/passed_files.hpp"
+#include "clients/volume/kernel/passed_files.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -7,7 +7,7 @@
 #include <system_error>
 #include <utility>
 
-#include "clients/volume/kernel/passthrough/shared_lock.hpp"
+#include "clients/volume/kernel/shared_lock.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -7,7 +7,7 @@
 #include <atomic>
 #include <map>
 
-#include "clients/volume/kernel/passthrough/wal_mirror.hpp"
+#include "clients/volume/kernel/wal_mirror.hpp"
 #include "core/util/checked_mutex.hpp"
 
 namespace quorate::volume {

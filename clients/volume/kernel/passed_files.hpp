@@ -16,7 +16,7 @@
 #include <string>
 #include <thread>
 
-#include "clients/volume/kernel/passthrough/backing_file.hpp"
+#include "clients/volume/kernel/backing_file.hpp"
 #include "clients/volume/kernel/volume_calls.hpp"
 
 namespace quorate::volume {
