@@ -55,6 +55,16 @@ std::vector<ThreadState> threads_of(pid_t process) {
   return threads;
 }
 
+bool descends_from(pid_t root, pid_t thread) {
+  constexpr int kMaxGenerations = 100;
+  for (int generation = 0; generation < kMaxGenerations && thread > 0; ++generation) {
+    thread =
+        whole_number<pid_t>(status_field("/proc/" + std::to_string(thread), "PPid:\t")).value_or(0);
+    if (thread == root) return true;
+  }
+  return false;
+}
+
 std::vector<pid_t> descendants_of(pid_t root, const std::set<pid_t>& spared) {
   std::map<pid_t, std::vector<pid_t>> children = children_by_parent();
   std::vector<pid_t> found{root};

@@ -20,6 +20,9 @@ struct ThreadState {
 // Returns nothing if the process is gone.
 std::vector<ThreadState> threads_of(pid_t process);
 
+// Takes the id of any thread. False in any doubt.
+bool descends_from(pid_t root, pid_t thread);
+
 // Returns parents before their children, and omits the trees of `spared`. Returns nothing if /proc
 // belongs to another PID namespace.
 std::vector<pid_t> descendants_of(pid_t root, const std::set<pid_t>& spared = {});

@@ -104,6 +104,9 @@ class ComposeWorkload final : public Workload {
 
   bool is_gone() override { return !watch_ || !has_processes(watch_->known()); }
   void close() override {}
+  bool contains(pid_t thread) const override {
+    return watch_ && is_in_container(thread, watch_->known());
+  }
   ApplicationReport report() const override { return status().report; }
 
   std::string problem() const override EXCLUDES(mutex_) {

@@ -36,6 +36,16 @@ std::string container_of_cgroup(const std::filesystem::path& cgroup) {
   return name.substr(name.rfind('-') + 1);
 }
 
+// Empty if the process is gone.
+std::string cgroup_of_process(pid_t process) {
+  constexpr std::string_view kUnified = "0::";
+  std::ifstream lines("/proc/" + std::to_string(process) + "/cgroup");
+  for (std::string line; std::getline(lines, line);) {
+    if (line.starts_with(kUnified)) return line.substr(kUnified.size());
+  }
+  return {};
+}
+
 bool make_fence_cgroup() {
   return ::mkdir(kFenceCgroup, S_IRWXU) == 0 || errno == EEXIST;
 }
@@ -81,11 +91,14 @@ std::map<std::string, std::filesystem::path> find_cgroups(const ContainerIds& co
 }
 
 bool is_in_cgroup(pid_t process) {
-  std::ifstream lines("/proc/" + std::to_string(process) + "/cgroup");
-  for (std::string line; std::getline(lines, line);) {
-    if (line.starts_with("0::")) return !line.ends_with(" (deleted)");
-  }
-  return false;
+  const std::string cgroup = cgroup_of_process(process);
+  return !cgroup.empty() && !cgroup.ends_with(" (deleted)");
+}
+
+bool is_in_container(pid_t thread, const ContainerIds& containers) {
+  return std::ranges::any_of(
+      std::filesystem::path(cgroup_of_process(thread)),
+      [&](const auto& part) { return containers.contains(container_of_cgroup(part)); });
 }
 
 bool has_processes(const ContainerIds& containers) {

@@ -28,6 +28,7 @@ bool leave_own_cgroup();
 std::map<std::string, std::filesystem::path> find_cgroups(const ContainerIds& containers);
 // Returns false once its cgroup is removed, which can be long before the process is reaped.
 bool is_in_cgroup(pid_t process);
+bool is_in_container(pid_t thread, const ContainerIds& containers);
 bool has_processes(const ContainerIds& containers);
 void kill_containers(const ContainerIds& containers);
 

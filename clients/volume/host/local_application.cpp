@@ -111,12 +111,13 @@ Result<void> LocalApplication::start(VolumeTree& tree, Shipper& shipper, Respons
     const MutexLock lock(relay_mutex_);
     relay_ = std::move(*relay);
   }
-  // Without a workload, nothing would stop a program whose commits no longer count.
-  const bool passes_wals = options_.sync == SyncMode::response && workload_ != nullptr;
-  if (options_.sync == SyncMode::response && !passes_wals)
-    spdlog::info("A WAL is written through FUSE, since this host has no command.");
-  if (auto mounted = mount_.start(options_.directory, *calls_, passes_wals); !mounted)
-    return mounted;
+  PassedFiles::IsFenced is_fenced;
+  if (options_.sync == SyncMode::response && workload_ != nullptr) {
+    is_fenced = std::bind_front(&Workload::contains, workload_);
+  } else if (options_.sync == SyncMode::response) {
+    spdlog::info("Each WAL is written through FUSE, since this host has no command.");
+  }
+  if (auto mounted = mount_.start(options_.directory, *calls_, is_fenced); !mounted) return mounted;
   is_mounted_ = true;
   if (auto started = helper_.start(options_.directory); !started) return started;
   mappings_.emplace(*calls_, helper_);

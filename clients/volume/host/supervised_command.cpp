@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "clients/fuse/lease_clock.hpp"
+#include "clients/fuse/process_tree.hpp"
 
 namespace quorate::volume {
 namespace {
@@ -49,6 +50,10 @@ bool SupervisedCommand::is_asked_to_end() const {
 }
 
 // Many programs take a second signal as an order to skip their clean-up.
+bool SupervisedCommand::contains(pid_t thread) const {
+  return child::descends_from(::getpid(), thread);
+}
+
 void SupervisedCommand::terminate() {
   is_terminated_ = true;
   if (!restart_at_ && !kill_at_) process_.terminate();

@@ -29,6 +29,7 @@ class SupervisedCommand final : public Workload {
   void kill() override { process_.kill(); }
   bool is_gone() override { return process_.is_gone(); }
   void close() override;
+  bool contains(pid_t thread) const override;
   ApplicationReport report() const override { return report_; }
 
  private:

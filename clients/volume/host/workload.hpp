@@ -1,10 +1,11 @@
 // What a host runs on its volume: a command, or a project of containers.
 //
-// Threads: the main thread, but any may call report() and problem(). After stand_by(), calls
-// return promptly.
+// Threads: the main thread, but any may call contains(), report() and problem(). After stand_by(),
+// calls return promptly.
 #pragma once
 
 #include <sys/resource.h>
+#include <sys/types.h>
 
 #include <functional>
 #include <optional>
@@ -50,6 +51,8 @@ class Workload {
   virtual bool is_gone() = 0;
   virtual void close() = 0;
 
+  // Whether the thread is one of those that end with the ownership.
+  virtual bool contains(pid_t thread) const = 0;
   // See MountReport.
   virtual ApplicationReport report() const = 0;
   virtual std::string problem() const { return {}; }

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "clients/volume/kernel/shared_lock.hpp"
+#include "common/volumes/escaped_name.hpp"
 
 namespace quorate::volume {
 namespace {
@@ -31,7 +32,7 @@ std::string why_not_passed(int error) {
 }  // namespace
 
 std::shared_ptr<PassedFiles::Passed> PassedFiles::find(InodeId inode) {
-  if (!is_wanted_) return nullptr;
+  if (!is_wanted()) return nullptr;
   const MutexLock lock(mutex_);
   const auto found = files_.find(inode);
   return found == files_.end() ? nullptr : found->second;
@@ -56,27 +57,26 @@ InodeId PassedFiles::sibling_of(const FileName& name, std::string_view suffix,
   return status ? status->st_ino : 0;
 }
 
-bool PassedFiles::is_opened_by_sqlite(const FileHandle& handle, const FileName& name,
-                                      std::uint32_t thread) {
+bool PassedFiles::may_bypass(const FileHandle& handle, const FileName& name, std::uint32_t thread) {
   const InodeId database = handle.use.reads_and_writes ? sibling_of(name, kWalSuffix, "") : 0;
   if (database == 0) return false;
-  if (holds_shared_lock(thread, database_of_wal(name.name), database)) return true;
+  const bool is_fenced = is_fenced_(static_cast<pid_t>(thread));
+  if (is_fenced && holds_shared_lock(thread, database_of_wal(name.name), database)) return true;
   const MutexLock lock(mutex_);
-  report(
-      "A WAL is written through FUSE, since its program shares no WAL index, or cannot be "
-      "inspected.");
+  report(name, is_fenced ? "a program does not share its index"
+                         : "a program is not part of the application");
   return false;
 }
 
 FileRoute PassedFiles::open(FileHandle& handle, std::uint32_t thread) {
-  if (!is_wanted_) return {};
+  if (!is_wanted()) return {};
   const FileName name = calls_.tree().name_of(handle.inode).value_or(FileName{});
-  const bool is_sqlite = is_opened_by_sqlite(handle, name, thread);
-  const std::shared_ptr<Passed> file = join(handle.inode, name, is_sqlite);
+  const bool bypasses = may_bypass(handle, name, thread);
+  const std::shared_ptr<Passed> file = join(handle.inode, name, bypasses);
   if (const InodeId wal = sibling_of(name, kWalIndexSuffix, kWalSuffix))
     calls_.mirrors().set_index(wal, reader_of(handle.inode));
   if (!file) return {};
-  handle.bypasses = file->is_wal && is_sqlite;
+  handle.bypasses = file->is_wal && bypasses;
   if (handle.bypasses) {
     const MutexLock lock(file->mutex);
     file->has_tail = true;
@@ -85,28 +85,25 @@ FileRoute PassedFiles::open(FileHandle& handle, std::uint32_t thread) {
                               reader_of(sibling_of(name, kWalSuffix, kWalIndexSuffix)));
   }
   return {.backing_id = file->backing->id(),
-          .is_served = file->is_wal && !is_sqlite && handle.use.file != nullptr};
+          .is_served = file->is_wal && !bypasses && handle.use.file != nullptr};
 }
 
 // Returns null if the file is not passed, and stays so.
 std::shared_ptr<PassedFiles::Passed> PassedFiles::join(InodeId inode, const FileName& name,
-                                                       bool is_sqlites_wal) {
+                                                       bool may_begin) {
   const MutexLock lock(mutex_);
   if (const auto found = files_.find(inode); found != files_.end()) {
     ++found->second->handles;
     return found->second;
   }
   const bool is_index = files_.contains(sibling_of(name, kWalIndexSuffix, kWalSuffix));
-  if ((!is_sqlites_wal && !is_index) || calls_.count_handles(inode) != 1) return nullptr;
+  if ((!may_begin && !is_index) || calls_.count_handles(inode) != 1) return nullptr;
   std::string obstacle = is_index ? "" : obstacle_for_wal(inode, name);
   OrErrno<std::shared_ptr<BackingFile>> backing;
   if (obstacle.empty()) backing = BackingFile::create(calls_.tree(), inode, device_);
   if (!backing) obstacle = why_not_passed(backing.error());
-  if (!obstacle.empty()) {
-    report("A WAL is written through FUSE, since " + obstacle + ".");
-    return nullptr;
-  }
-  report("A WAL bypasses FUSE.");
+  if (!is_index || !obstacle.empty()) report(name, obstacle);
+  if (!obstacle.empty()) return nullptr;
   if (!thread_.joinable())
     thread_ = std::jthread(std::bind_front(&PassedFiles::catch_up_regularly, this));
   const auto file = std::make_shared<Passed>();
@@ -133,8 +130,13 @@ std::string PassedFiles::obstacle_for_wal(InodeId inode, const FileName& name) {
   return "";
 }
 
-void PassedFiles::report(const std::string& sentence) {
-  if (reported_.insert(sentence).second) spdlog::info("{}", sentence);
+void PassedFiles::report(const FileName& wal, const std::string& obstacle) {
+  constexpr std::size_t kMaxSentences = 100;
+  const std::string sentence =
+      escaped_name(wal.name) +
+      (obstacle.empty() ? " bypasses FUSE." : " is written through FUSE, since " + obstacle + ".");
+  if (reported_.size() < kMaxSentences && reported_.insert(sentence).second)
+    spdlog::info("{}", sentence);
 }
 
 void PassedFiles::release(const FileHandle& handle) {

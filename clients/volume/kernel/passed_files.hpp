@@ -2,8 +2,8 @@
 // has the reasons.
 //
 // The kernel wants all handles of a file on its backing file, or none. So a file is passed from its
-// first opening to its last closing. Writes of programs other than SQLite still arrive as requests,
-// and go to both the tree and the backing file.
+// first opening to its last closing. Writes of all but the application's SQLite still arrive as
+// requests, and go to both the tree and the backing file.
 //
 // Threads: any.
 #pragma once
@@ -15,6 +15,7 @@
 #include <set>
 #include <string>
 #include <thread>
+#include <utility>
 
 #include "clients/volume/kernel/backing_file.hpp"
 #include "clients/volume/kernel/volume_calls.hpp"
@@ -30,12 +31,16 @@ struct FileRoute {
 
 class PassedFiles {
  public:
-  // Without `is_wanted`, no file is passed.
-  PassedFiles(VolumeCalls& calls, bool is_wanted) : calls_(calls), is_wanted_(is_wanted) {}
+  // Whether a thread ends with the ownership. Any other could go on committing without an error.
+  using IsFenced = std::function<bool(pid_t thread)>;
+
+  // If `is_fenced` is null, no file is passed.
+  PassedFiles(VolumeCalls& calls, IsFenced is_fenced)
+      : calls_(calls), is_fenced_(std::move(is_fenced)) {}
   // The descriptor of /dev/fuse, before the first request.
   void set_device(int device) { device_ = device; }
   VolumeCalls& calls() { return calls_; }
-  bool is_wanted() const { return is_wanted_; }
+  bool is_wanted() const { return is_fenced_ != nullptr; }
 
   // These two come right after VolumeCalls::open(), and before its release().
   FileRoute open(FileHandle& handle, std::uint32_t thread) EXCLUDES(mutex_);
@@ -73,17 +78,18 @@ class PassedFiles {
   std::shared_ptr<Passed> find(InodeId inode) EXCLUDES(mutex_);
   // Returns 0 if there is none.
   InodeId sibling_of(const FileName& name, std::string_view suffix, std::string_view other_suffix);
-  bool is_opened_by_sqlite(const FileHandle& handle, const FileName& name, std::uint32_t thread);
-  std::shared_ptr<Passed> join(InodeId inode, const FileName& name, bool is_sqlites_wal)
+  bool may_bypass(const FileHandle& handle, const FileName& name, std::uint32_t thread);
+  std::shared_ptr<Passed> join(InodeId inode, const FileName& name, bool may_begin)
       EXCLUDES(mutex_);
   std::string obstacle_for_wal(InodeId inode, const FileName& name) REQUIRES(mutex_);
-  void report(const std::string& sentence) REQUIRES(mutex_);
+  // Without an obstacle, it bypasses FUSE.
+  void report(const FileName& wal, const std::string& obstacle) REQUIRES(mutex_);
   WalReader reader_of(InodeId inode) EXCLUDES(mutex_);
   bool copy_tail(InodeId inode, Passed& file) REQUIRES(file.mutex);
   void catch_up_regularly(const std::stop_token& stop);
 
   VolumeCalls& calls_;
-  const bool is_wanted_;
+  const IsFenced is_fenced_;
   int device_ = -1;
   Mutex mutex_;
   std::map<InodeId, std::shared_ptr<Passed>> files_ GUARDED_BY(mutex_);

@@ -28,8 +28,8 @@ Result<std::filesystem::path> VolumeMount::prepare(const std::filesystem::path& 
 }
 
 Result<void> VolumeMount::start(const std::filesystem::path& directory, VolumeCalls& calls,
-                                bool passes_wals) {
-  passed_.emplace(calls, passes_wals);
+                                PassedFiles::IsFenced is_fenced) {
+  passed_.emplace(calls, std::move(is_fenced));
   fuse_lowlevel_ops operations{};
   operations.init = choose_kernel_features;
   add_name_requests(operations);

@@ -22,7 +22,8 @@ class VolumeMount {
   static Result<std::filesystem::path> prepare(const std::filesystem::path& directory);
 
   // Replaces a dead mount. This object and `calls` must live as long as the process.
-  Result<void> start(const std::filesystem::path& directory, VolumeCalls& calls, bool passes_wals);
+  Result<void> start(const std::filesystem::path& directory, VolumeCalls& calls,
+                     PassedFiles::IsFenced is_fenced);
   // The descriptor of /dev/fuse. While any process has a copy, held calls stay held.
   int device() const { return session_.device(); }
   // Whether somebody else has unmounted it.

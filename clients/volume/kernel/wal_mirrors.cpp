@@ -68,7 +68,8 @@ bool WalMirrors::accept(const OrErrno<void>& outcome) {
                  "Cannot store a commit that has bypassed FUSE: " +
                      (is_full ? "the volume is at its size limit, or the cache's disk is full"
                               : std::generic_category().message(outcome.error())) +
-                     ". No response has told of it."});
+                     ". No response has told of it."},
+                is_full ? AfterFailure::stand_by : AfterFailure::exit);
   return false;
 }
 

@@ -140,7 +140,9 @@ class BatchShipper final : public Shipper, private TreeUplink {
     return std::nullopt;
   }
 
-  void give_up(const Error& error) override { stop_until_released({.error = error}); }
+  void give_up(const Error& error, AfterFailure next) override {
+    stop_until_released({.is_volume_lost = next == AfterFailure::stand_by, .error = error});
+  }
 
   bool is_committed(std::uint64_t batch) const REQUIRES(mutex_) {
     if (is_stopped_) return !is_released_ && !obeys(VolumeRule::hold_after_refusal);

@@ -15,7 +15,8 @@ namespace quorate::volume {
 
 // Why nothing more can be committed.
 struct ShippingFailure {
-  // The volume has another owner or was restored. Otherwise the error is final.
+  // The volume has another owner or was restored, or a new ownership may succeed. Otherwise the
+  // error is final.
   bool is_volume_lost = false;
   Error error;
 };

@@ -6,6 +6,7 @@
 #include <optional>
 #include <vector>
 
+#include "clients/volume/tree/tree_calls.hpp"
 #include "core/util/error.hpp"
 #include "core/volumes/volume_state.hpp"
 
@@ -25,7 +26,7 @@ class TreeUplink {
   virtual std::optional<std::vector<Change>> fetch_after(std::uint64_t batch,
                                                          const std::vector<BlockPlace>& wanted) = 0;
   // Returns once the application can no longer see an error.
-  virtual void give_up(const Error& error) = 0;
+  virtual void give_up(const Error& error, AfterFailure next) = 0;
 };
 
 class ChangeOutbox {

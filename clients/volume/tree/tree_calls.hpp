@@ -28,6 +28,9 @@ inline constexpr std::string_view kOwnAttributePrefix = "quorate.";
 template <typename T>
 using OrErrno = std::expected<T, int>;
 
+// What a host does once it has given up its tree.
+enum class AfterFailure : std::uint8_t { exit, stand_by };
+
 struct TreeOptions {
   // See LocalPatterns.
   std::vector<std::string> local_patterns = {};

@@ -107,10 +107,10 @@ int TreeGate::repair(const Obstacle& damage) {
   return 0;
 }
 
-int TreeGate::give_up(const Error& error) {
+int TreeGate::give_up(const Error& error, AfterFailure next) {
   TreeUplink& uplink = *uplink_;
   const MutexUnlock unlocked(mutex_);
-  uplink.give_up(error);
+  uplink.give_up(error, next);
   return EIO;
 }
 

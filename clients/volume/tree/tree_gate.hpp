@@ -44,9 +44,9 @@ class TreeGate final : public ChangeOutbox {
     return operation(parts_);
   }
 
-  void fail_for_good(const Error& error) EXCLUDES(mutex_) {
+  void fail_for_good(const Error& error, AfterFailure next) EXCLUDES(mutex_) {
     const MutexLock lock(mutex_);
-    if (uplink_ != nullptr) give_up(error);
+    if (uplink_ != nullptr) give_up(error, next);
   }
 
   void connect(TreeUplink* uplink) override EXCLUDES(mutex_);
@@ -67,7 +67,7 @@ class TreeGate final : public ChangeOutbox {
   // These return 0 for another attempt, or else the caller's errno. They unlock to wait.
   int overcome(const Obstacle& obstacle) REQUIRES(mutex_);
   int repair(const Obstacle& damage) REQUIRES(mutex_);
-  int give_up(const Error& error) REQUIRES(mutex_);
+  int give_up(const Error& error, AfterFailure next = AfterFailure::exit) REQUIRES(mutex_);
   bool is_damaged(BlockPlace place) REQUIRES(mutex_);
 
   Mutex mutex_;

@@ -279,8 +279,8 @@ void VolumeTree::visit_rows(const std::function<void(const Change&)>& visit) {
   });
 }
 
-void VolumeTree::give_up(const Error& error) {
-  gate_->fail_for_good(error);
+void VolumeTree::give_up(const Error& error, AfterFailure next) {
+  gate_->fail_for_good(error, next);
 }
 
 std::filesystem::path VolumeTree::cache_directory() {

@@ -72,7 +72,7 @@ class VolumeTree {
   OrErrno<std::string> attribute_names(InodeId inode);
 
   // Ends the ownership. Returns once the application can no longer see an error.
-  void give_up(const Error& error);
+  void give_up(const Error& error, AfterFailure next);
 
   // The following never wait for the cluster. find() is lookup() without the reference.
   OrErrno<struct stat> find(InodeId directory, std::string_view name);
