@@ -105,8 +105,13 @@ void SqliteCommits::note_change(InodeId inode) {
 }
 
 void SqliteCommits::note_new_header(InodeId wal) {
-  note_change(wal);
   versions_.forget(wal);
+  const std::shared_ptr<WatchedFile> file = find(wal);
+  if (!file) return;
+  const MutexLock lock(file->mutex);
+  file->header.reset();
+  file->commit_frames = {};
+  file->blank_commits = {};
 }
 
 WriteHints SqliteCommits::hints_for_frames(InodeId wal, const WalLayout& layout,
