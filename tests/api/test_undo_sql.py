@@ -147,6 +147,14 @@ def test_an_index_with_its_own_texts_follows_the_rows_as_they_come_back(create):
     assert notes.rows("SELECT name FROM search LEFT JOIN note ON note.rowid = search.rowid") == [["a"]]
 
 
+def test_rows_of_others_in_the_same_commit_are_named_and_can_stay(create):
+    club = create(*MEMBERS)
+    club.write("INSERT INTO member VALUES (4, 'd@x', 0)", "DELETE FROM member WHERE id < 3")
+    assert "deletes the rows that were inserted into member: 1" in undo(club).stderr
+    club.execute(undo(club, "--deleted").stdout)
+    assert club.rows("SELECT id FROM member") == [[1], [2], [3], [4]]
+
+
 def test_keys_that_the_mistake_may_have_changed_are_named(create):
     club = create(*MEMBERS)
     club.write("UPDATE member SET id = id - 1")

@@ -222,8 +222,12 @@ class UndoPlanner {
                         "itself do not come back.");
     }
     for (const ReversedTable& table : plan_.tables) {
-      if (table.rows.inserted != 0 && table.rows.deleted != 0 &&
-          !plan_.text_tables.contains(table.difference->name))
+      if (table.rows.inserted == 0 || plan_.text_tables.contains(table.difference->name)) continue;
+      notes.push_back(
+          fmt::format("The SQL deletes the rows that were inserted into {}: {}. They may be other "
+                      "clients', whose writes can share a commit. With --deleted, it keeps them.",
+                      table.difference->name, table.rows.inserted));
+      if (table.rows.deleted != 0)
         notes.push_back("If the mistake has changed keys of " + table.difference->name +
                         ", a later edit stays with the key instead of the row, and a row that is "
                         "left exists twice.");
