@@ -7,6 +7,7 @@
 #include <system_error>
 #include <utility>
 
+#include "clients/volume/kernel/file_helper.hpp"
 #include "clients/volume/kernel/shared_lock.hpp"
 #include "common/volumes/escaped_name.hpp"
 
@@ -63,8 +64,9 @@ bool PassedFiles::may_bypass(const FileHandle& handle, const FileName& name, std
   const bool is_fenced = is_fenced_(static_cast<pid_t>(thread));
   if (is_fenced && holds_shared_lock(thread, database_of_wal(name.name), database)) return true;
   const MutexLock lock(mutex_);
-  report(name, is_fenced ? "a program does not share its index"
-                         : "a program is not part of the application");
+  report(handle.inode, is_fenced
+                           ? "one program does not share its index. Others may bypass it"
+                           : "one program is not part of the application. Others may bypass it");
   return false;
 }
 
@@ -102,7 +104,7 @@ std::shared_ptr<PassedFiles::Passed> PassedFiles::join(InodeId inode, const File
   OrErrno<std::shared_ptr<BackingFile>> backing;
   if (obstacle.empty()) backing = BackingFile::create(calls_.tree(), inode, device_);
   if (!backing) obstacle = why_not_passed(backing.error());
-  if (!is_index || !obstacle.empty()) report(name, obstacle);
+  if (!is_index || !obstacle.empty()) report(inode, obstacle);
   if (!obstacle.empty()) return nullptr;
   if (!thread_.joinable())
     thread_ = std::jthread(std::bind_front(&PassedFiles::catch_up_regularly, this));
@@ -130,10 +132,10 @@ std::string PassedFiles::obstacle_for_wal(InodeId inode, const FileName& name) {
   return "";
 }
 
-void PassedFiles::report(const FileName& wal, const std::string& obstacle) {
+void PassedFiles::report(InodeId file, const std::string& obstacle) {
   constexpr std::size_t kMaxSentences = 100;
   const std::string sentence =
-      escaped_name(wal.name) +
+      escaped_name(path_in_tree(calls_.tree(), file)) +
       (obstacle.empty() ? " bypasses FUSE." : " is written through FUSE, since " + obstacle + ".");
   if (reported_.size() < kMaxSentences && reported_.insert(sentence).second)
     spdlog::info("{}", sentence);
