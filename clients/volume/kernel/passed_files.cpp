@@ -46,7 +46,8 @@ std::shared_ptr<const BackingFile> PassedFiles::backing_of(InodeId inode) {
 
 WalReader PassedFiles::reader_of(InodeId inode) {
   std::shared_ptr<const BackingFile> backing = backing_of(inode);
-  return backing ? std::bind_front(&BackingFile::read, std::move(backing)) : WalReader();
+  if (!backing) return nullptr;
+  return std::bind_front(&BackingFile::read, std::move(backing));
 }
 
 InodeId PassedFiles::sibling_of(const FileName& name, std::string_view suffix,

@@ -88,7 +88,7 @@ std::string UndoStage::definition() const {
     steps += fmt::format("  INSERT INTO _reversal_leave SELECT {}, {} WHERE changes() = 0;\n",
                          id_of("NEW"), cause(kRefusedByConstraint));
   }
-  const std::string sql = fmt::format(
+  std::string sql = fmt::format(
       "{1}CREATE TEMP TRIGGER {0}_row AFTER UPDATE OF row_id ON {0}\n  WHEN {2} BEGIN\n{3}END;\n",
       name_, creation(), Conflicts::is_open(id_of("NEW")), steps);
   if (action_ != Action::update) return sql;
@@ -180,7 +180,7 @@ std::string UndoStage::leave_used_keys() const {
 }
 
 std::string UndoStage::run() const {
-  const std::string all = "  UPDATE " + name_ + " SET row_id = row_id;\n";
+  std::string all = "  UPDATE " + name_ + " SET row_id = row_id;\n";
   // Unique values that were shifted by one come back in one of the two directions.
   if (action_ == Action::update) {
     return fmt::format(
