@@ -42,7 +42,7 @@ void fields(auto& visit, Like<CatalogEnd> auto& m) {
 namespace {
 
 constexpr std::uint8_t kCatalogVersion = 1;
-// Written only with Membership::has_state, because release 0.4 refuses it.
+// Written only with ClusterFormat::catalog, because release 0.4 refuses it.
 constexpr std::uint8_t kCatalogVersionOfState = 2;
 
 template <typename... T>
@@ -132,7 +132,7 @@ void Catalog::set_cluster(ClusterRecord cluster) {
   cluster_ = std::move(cluster);
   for (const auto& [index, change] : std::exchange(early_changes_, {})) {
     // Only an upgraded cluster has such entries.
-    cluster_.membership.has_databases = cluster_.membership.has_state = true;
+    cluster_.membership.format = ClusterFormat::catalog;
     // The record includes it already, or every node has refused it.
     [[maybe_unused]] const Result<void> changed = cluster_.change(change, index);
   }
@@ -230,7 +230,7 @@ std::string Catalog::encode() const {
   const bool has_volumes =
       std::ranges::any_of(records_, [](const auto& each) { return each.second.info.is_volume; });
   wire::CatalogEnd end;
-  if (cluster_.membership.has_state) end.cluster = cluster_;
+  if (cluster_.membership.format >= ClusterFormat::catalog) end.cluster = cluster_;
   return encode_versioned(has_volumes || end.cluster, position_, records_,
                           std::vector(drop_order_.begin(), drop_order_.end()), end);
 }

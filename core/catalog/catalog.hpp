@@ -45,7 +45,7 @@ class Catalog {
   // Leaves all sizes at 0.
   DatabasePage page(const DatabaseFilter& filter) const;
 
-  // False for an empty catalog, and for one that was stored before Membership::has_state. See
+  // False for an empty catalog, and for one that was stored before ClusterFormat::catalog. See
   // core/legacy/state_in_main.hpp.
   bool knows_cluster() const { return knows_cluster_; }
   const ClusterRecord& cluster() const { return cluster_; }
@@ -93,7 +93,8 @@ class Catalog {
 // Whether a log that begins after `base`, with this membership, has every entry of the catalog. The
 // first entry of a cluster is never one.
 inline bool has_whole_catalog(Position base, const Membership& membership) {
-  return !membership.has_databases || (membership.has_state && base.index <= 1);
+  return membership.format < ClusterFormat::databases ||
+         (membership.format >= ClusterFormat::catalog && base.index <= 1);
 }
 
 // The payload of EntryKind::catalog.

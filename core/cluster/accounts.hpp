@@ -3,7 +3,7 @@
 // password.
 //
 // Release 0.3 cannot decode a grant, a user who has had one, or a token with a database. So these
-// must not be added before Membership::has_databases is set.
+// must not be added before the cluster has ClusterFormat::databases.
 #pragma once
 
 #include <compare>
@@ -24,7 +24,7 @@ namespace quorate {
 
 // `read` and `write` apply to all tables of a database that have no exception. An admin may do
 // everything in it. An admin of `main` is an admin of the cluster, and of all its databases.
-// `database_admin` is an admin of `main` alone. It requires Membership::has_state, and is never in
+// `database_admin` is an admin of `main` alone. It requires ClusterFormat::catalog, and is never in
 // a Grant or a DatabaseRole.
 enum class UserRole : std::uint8_t { none, read, write, admin, database_admin };
 

@@ -34,7 +34,7 @@ void Membership::remove(const NodeId& id) {
 }
 
 void Membership::begin_with_state(ClusterSettings::Values first) {
-  has_databases = has_state = true;
+  format = kNewestFormat;
   settings = {.version = 1, .values = std::move(first)};
 }
 
@@ -63,8 +63,9 @@ std::string to_text(const Membership& membership) {
     if (member.out) text += ",out";
     text += ' ' + (member.peer.empty() ? "-" : member.peer) + '\n';
   }
-  if (membership.has_state) return text.append(kStateLine) + to_text(membership.settings);
-  if (membership.has_databases) text += kDatabasesLine;
+  if (membership.format >= ClusterFormat::catalog)
+    return text.append(kStateLine) + to_text(membership.settings);
+  if (membership.format >= ClusterFormat::databases) text += kDatabasesLine;
   return text;
 }
 
@@ -109,9 +110,8 @@ Result<Membership> parse_membership(std::string_view text) {
                               ? parse_cluster_settings(text.substr(kStateLine.size()))
                               : std::nullopt;
     if (text == kDatabasesLine || settings) {
-      membership.has_state = settings.has_value();
+      membership.format = settings ? ClusterFormat::catalog : ClusterFormat::databases;
       membership.settings = settings.value_or(ClusterSettings());
-      membership.has_databases = true;
       break;
     }
     std::string_view id;

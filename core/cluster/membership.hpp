@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "core/cluster/cluster_format.hpp"
 #include "core/cluster/cluster_settings.hpp"
 #include "core/util/error.hpp"
 
@@ -39,13 +40,9 @@ struct Member {
 struct Membership {
   // Sorted by id.
   std::vector<Member> members = {};
-  // The log may have entries of other databases than `main`, which release 0.3 cannot read. Never
-  // taken back. It is kept here because witnesses and new members also get the membership.
-  bool has_databases = false;
-  // The same for release 0.4: the catalog holds the cluster's state, and there may be volumes. Set
-  // only together with `has_databases`.
-  bool has_state = false;
-  // With `has_state`: the settings of the bootstrap, or a later spare copy of the catalog's.
+  // At least `pages`. It is kept here because witnesses and new members also get the membership.
+  ClusterFormat format = ClusterFormat::pages;
+  // In the format `catalog`: the settings of the bootstrap, or a later spare copy of the catalog's.
   ClusterSettings settings = {};
   bool operator==(const Membership&) const = default;
 
@@ -63,7 +60,7 @@ struct Membership {
 // Formats one line per member: `id instance flags peer`. The instance is hexadecimal, the flags are
 // words joined by commas (voter or learner, witness, preferred, out), and - stands for no peer
 // address. This form is used in log entries, in _cluster_meta and on the wire. A last line
-// `databases` stands for Membership::has_databases. `databases state` stands for both flags, and
+// `databases` stands for that format. `databases state` stands for the format `catalog`, and
 // is followed by the settings.
 std::string to_text(const Membership& membership);
 // Errors: corrupt.

@@ -37,7 +37,7 @@ class Cluster {
                             Callback<std::uint64_t> done) = 0;
 
   // Changes the settings, after upgrading the cluster's format if necessary
-  // (Membership::has_state). An empty change only does that. Errors: node_unavailable (a node is
+  // (ClusterFormat::catalog). An empty change only does that. Errors: node_unavailable (a node is
   // away, or runs an earlier release), limit_exceeded.
   virtual void change_settings(SettingsChange change, WriteOptions options,
                                Callback<std::uint64_t> done) = 0;

@@ -138,7 +138,7 @@ struct ClusterStatus {
   // Why the leader refuses writes whichever nodes run: disk_full, not_supported (they wait for an
   // upgrade), or node_unavailable (a database that replicates itself lacks standbys).
   std::optional<Error> write_refusal = {};
-  // See Membership::has_state.
+  // See ClusterFormat::catalog.
   bool is_upgraded = false;
 };
 

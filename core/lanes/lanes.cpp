@@ -43,7 +43,8 @@ Lanes::Lanes(const LaneOptions& options, LanesStart start, OpenedLane main)
   main.record = catalog_.find(kMainDatabase).value();
   table_.adopt(anchor_, std::move(main));
   if (start.catalog) fetch_lacking(*start.catalog);
-  if (start.cluster.membership.has_state && !start.is_state_stored) checkpoints_.hurry();
+  if (start.cluster.membership.format >= ClusterFormat::catalog && !start.is_state_stored)
+    checkpoints_.hurry();
 }
 
 // An idle database may not be opened for a long time, and its other copies could go meanwhile.
@@ -125,7 +126,8 @@ std::optional<Index> Lanes::take_of_main(const Entry& entry) {
     return std::nullopt;
   }
   if (*is_news) host_.listener.on_cluster_change();
-  if (*is_news && !has_databases_ && catalog_.cluster()->membership.has_databases) {
+  if (*is_news && !has_databases_ &&
+      catalog_.cluster()->membership.format >= ClusterFormat::databases) {
     catalog_.begin_at(taken_);
     checkpoints_.begin_at(taken_);
     has_databases_ = true;
@@ -221,7 +223,8 @@ void Lanes::receive(Message message) {
   if (is_stopped_) return;
   if (const auto* request = std::get_if<CatalogRequest>(&message.body)) {
     // Otherwise the state may be that of a `main` that is not trusted.
-    const bool is_sound = host_.is_active || !catalog_.cluster()->membership.has_state;
+    const bool is_sound =
+        host_.is_active || catalog_.cluster()->membership.format < ClusterFormat::catalog;
     if (has_databases_ && is_sound) transfer_.handle(message.from, *request);
   } else if (auto* copy = std::get_if<CatalogCopy>(&message.body)) {
     transfer_.handle(std::move(*copy));

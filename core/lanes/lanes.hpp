@@ -26,7 +26,7 @@ class Lanes {
   // [control thread] Handles everything that has a deadline.
   void maintain(std::int64_t now_us, bool is_disk_full);
 
-  // See Membership::has_databases.
+  // See ClusterFormat::databases.
   bool has_databases() const { return has_databases_; }
   const NodeCatalog& catalog() const { return catalog_; }
   CatalogChanges& changes() { return changes_; }

@@ -26,8 +26,9 @@ Result<LanesStart> load_lanes(DatabaseStore& store, const StoredLog& log, const 
                               Position applied, bool trusts_main, std::optional<Rule> broken) {
   auto stored = read_own_catalog(store, log, main.cluster_id);
   if (!stored) return fail(stored);
-  LanesStart start{.has_databases = stored->has_value() || main.membership.has_databases ||
-                                    log.membership.has_databases,
+  LanesStart start{.has_databases = stored->has_value() ||
+                                    std::max(main.membership.format, log.membership.format) >=
+                                        ClusterFormat::databases,
                    .main = applied,
                    .delivered = applied,
                    .term = log.hard_state.term};

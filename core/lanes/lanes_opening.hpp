@@ -12,7 +12,7 @@
 namespace quorate {
 
 struct LanesStart {
-  // See Membership::has_databases.
+  // See ClusterFormat::databases.
   bool has_databases = false;
   // The last entry that `main` has applied.
   Position main = {};

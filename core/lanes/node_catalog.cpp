@@ -30,7 +30,7 @@ std::shared_ptr<const ClusterSettings> NodeCatalog::settings() const {
 void NodeCatalog::publish() {
   cluster_ = std::make_shared<const ClusterRecord>(catalog_.cluster());
   std::shared_ptr<const Accounts> accounts(cluster_, &cluster_->accounts);
-  const bool has_state = cluster_->membership.has_state;
+  const bool has_state = cluster_->membership.format >= ClusterFormat::catalog;
   if (has_state && !is_known_ && node_.keeps(Rule::accounts_need_catalog)) accounts.reset();
   accounts_.set(std::move(accounts),
                 has_state ? std::optional(cluster_->accounts_in_main) : std::nullopt);

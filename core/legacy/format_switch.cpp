@@ -43,7 +43,7 @@ FormatSwitch::FormatSwitch(const NodeRuntime& node, const ClusterState& cluster,
           node, replica.files(), replica.snapshot_store(), options_.part_bytes,
           [this](Submission&& own) { replica_.submit(std::move(own)); },
           [this](const Error& error) { take_failure(error); }),
-      has_rows_(replica.format() == ContentFormat::rows),
+      has_rows_(replica.format() == ClusterFormat::rows),
       is_blocked_(has_rows_),
       last_write_(replica.applied_index()) {}
 

@@ -1,5 +1,5 @@
 // Release 0.4 stores the cluster's state in the files of `main`, and so does a cluster that may go
-// back to it. Once it has Membership::has_state, the catalog decides. What `main` has is then a
+// back to it. Once it has ClusterFormat::catalog, the catalog decides. What `main` has is then a
 // spare copy, for a recovery without the catalog.
 #pragma once
 

@@ -165,7 +165,8 @@ void CallHandler::change_catalog(CatalogChange change, std::int64_t deadline_us,
                                       : "The database main cannot be deleted."));
   if (!lanes_.has_databases() && change.kind != CatalogChange::Kind::create)
     return done(fail(database_gone()));
-  const bool with_state = change.is_volume.has_value();
+  const ClusterFormat needed =
+      change.is_volume.has_value() ? ClusterFormat::catalog : ClusterFormat::databases;
   auto propose = [this, change = std::move(change),
                   done = std::move(done)](Result<WriteReceipt> upgraded) mutable {
     if (!upgraded) return done(fail(upgraded));
@@ -175,7 +176,7 @@ void CallHandler::change_catalog(CatalogChange change, std::int64_t deadline_us,
                                done(DatabasePage{.databases = {std::move(*database)}});
                              });
   };
-  state_.upgrade(with_state, deadline_us, std::move(propose));
+  state_.upgrade(needed, deadline_us, std::move(propose));
 }
 
 void CallHandler::list(DatabaseFilter filter, Answer done) {

@@ -127,7 +127,7 @@ ClusterStatus status_of(const NodeView& view, const NodeId& viewer, const Timing
                        .leader = view.leadership.leader,
                        .source = viewer,
                        .write_refusal = view.write_refusal,
-                       .is_upgraded = view.membership.has_state};
+                       .is_upgraded = view.membership.format >= ClusterFormat::catalog};
   if (const auto backup = backup_report().load()) status.backup = *backup;
   for (const Member& member : view.membership.members)
     status.nodes.push_back(status_of_member(member, view, viewer, timing));

@@ -18,7 +18,8 @@ constexpr std::int64_t kBackupStuckUs = 5'000'000;
 // log past that entry before its other databases have it, and it cannot get the entry back from the
 // witness if the first node fails just then.
 bool must_catch_up_by_log(const Membership& membership) {
-  return membership.has_databases && std::ranges::any_of(membership.members, &Member::witness);
+  return membership.format >= ClusterFormat::databases &&
+         std::ranges::any_of(membership.members, &Member::witness);
 }
 
 }  // namespace

@@ -17,7 +17,7 @@ bool awaits_a_database(const ClusterState& cluster, const Member& member) {
 
 Result<Membership> MembershipManager::changed(const ClusterState& cluster,
                                               const MemberCall& change) const {
-  if (change.allows_databases) return with_databases(cluster, change.allows_state);
+  if (change.format) return with_format(cluster, *change.format);
   const Membership& before = cluster.membership;
   Membership next = before;
   if (change.settings) {
@@ -71,12 +71,12 @@ Result<Membership> MembershipManager::changed(const ClusterState& cluster,
 }
 
 // A member that is away may come back with an earlier release, and could not read the log then.
-Result<Membership> MembershipManager::with_databases(const ClusterState& cluster,
-                                                     bool with_state) const {
+Result<Membership> MembershipManager::with_format(const ClusterState& cluster,
+                                                  ClusterFormat format) const {
   Membership membership = cluster.membership;
-  if (with_state ? membership.has_state : membership.has_databases) return membership;
-  membership.has_databases = true;
-  membership.has_state = with_state;
+  if (membership.format >= format) return membership;
+  membership.format = format;
+  const bool with_state = format == ClusterFormat::catalog;
   const auto knows = with_state ? &AppliedReport::knows_state : &AppliedReport::knows_databases;
   const std::string novelty = with_state ? "This" : "The first database besides main";
   for (const Member& member : membership.members) {

@@ -26,7 +26,7 @@ void StateChanges::serve(CallBody call, std::int64_t deadline_us, CallAnswer don
 
 void StateChanges::change_accounts(std::string change, std::int64_t deadline_us, Done done) {
   const std::shared_ptr<const ClusterRecord> cluster = catalog_.cluster();
-  if (!cluster->membership.has_state) {
+  if (cluster->membership.format < ClusterFormat::catalog) {
     return router_.submit({.kind = EntryKind::accounts,
                            .payload = std::make_shared<const std::string>(std::move(change)),
                            .deadline_us = deadline_us,
@@ -46,7 +46,7 @@ void StateChanges::change_settings(SettingsChange change, std::int64_t deadline_
     propose({.kind = CatalogChange::Kind::settings, .settings = std::move(change)},
             std::move(done));
   };
-  upgrade(true, deadline_us, std::move(then));
+  upgrade(ClusterFormat::catalog, deadline_us, std::move(then));
 }
 
 void StateChanges::propose(CatalogChange change, Done done) {
@@ -60,22 +60,20 @@ void StateChanges::propose(CatalogChange change, Done done) {
                    });
 }
 
-void StateChanges::upgrade(bool with_state, std::int64_t deadline_us, Done done) {
-  const std::shared_ptr<const ClusterRecord> cluster = catalog_.cluster();
-  if (with_state ? cluster->membership.has_state : cluster->membership.has_databases)
+void StateChanges::upgrade(ClusterFormat format, std::int64_t deadline_us, Done done) {
+  if (catalog_.cluster()->membership.format >= format)
     return done(WriteReceipt{.index = catalog_.index()});
-  router_.submit(
-      {.kind = EntryKind::membership,
-       .change = MemberCall{.member = {}, .allows_databases = true, .allows_state = with_state},
-       .deadline_us = deadline_us,
-       .done = std::move(done)});
+  router_.submit({.kind = EntryKind::membership,
+                  .change = MemberCall{.member = {}, .format = format},
+                  .deadline_us = deadline_us,
+                  .done = std::move(done)});
 }
 
 void StateChanges::maintain() {
   const std::shared_ptr<const ClusterRecord> cluster = catalog_.cluster();
   const bool lacks_accounts = cluster->accounts_in_main < cluster->accounts.version();
   const bool lacks_settings = cluster->membership.settings.version < cluster->settings.version;
-  if ((!lacks_accounts && !lacks_settings) || !cluster->membership.has_state ||
+  if ((!lacks_accounts && !lacks_settings) || cluster->membership.format < ClusterFormat::catalog ||
       !catalog_.is_known() || !node_.keeps(Rule::copy_state_to_main) ||
       consensus_.view().leadership.role != Role::leader || is_copying_->exchange(true))
     return;

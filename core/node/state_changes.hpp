@@ -29,9 +29,9 @@ class StateChanges {
   static bool takes(const CallBody& call);
   // The catalog must have all entries that were committed when the call arrived.
   void serve(CallBody call, std::int64_t deadline_us, CallAnswer done);
-  // Sets Membership::has_databases, and with `with_state` also has_state, unless that has been
+  // Raises Membership::format to this, unless that has been
   // done. Error: node_unavailable, which names a member that is away or runs an earlier release.
-  void upgrade(bool with_state, std::int64_t deadline_us, Done done);
+  void upgrade(ClusterFormat format, std::int64_t deadline_us, Done done);
   // Brings the spare copy up to date, one entry at a time.
   void maintain();
 

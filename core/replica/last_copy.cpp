@@ -41,7 +41,7 @@ void LastCopy::use(const Accounts* accounts) {
         NodeHealth::Topic::snapshot,
         "No node has a copy that the log can continue. Put one back, or run `quorate recover`.");
   }
-  if (engine_.format() == ContentFormat::rows) return reopen(ErrorCode::node_unavailable);
+  if (engine_.format() == ClusterFormat::rows) return reopen(ErrorCode::node_unavailable);
   if (is_only_data_node(cluster_.membership, node_.id()) && pages_ != Pages::unusable) {
     // The entries that it still lacks fit the copy only as long as it is not trusted anew. So that
     // waits, unless the engine would refuse them anyway.

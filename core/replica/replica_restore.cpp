@@ -150,7 +150,7 @@ Result<void> make_replacement(const Entry& entry, const RestoreEnd& end, EngineR
     next.clock_us = clock_after(next.clock_us, *clock_us);
   const WriteReceipt receipt{.index = entry.index, .term = entry.term, .mode = next.mode};
   return store.complete_replacement(files, next, outcomes_of(end, receipt),
-                                    end.is_base ? ContentFormat::pages : ContentFormat::rows);
+                                    end.is_base ? ClusterFormat::pages : ClusterFormat::rows);
 }
 
 }  // namespace quorate

@@ -99,7 +99,7 @@ class BasicEngine : public ReplicatedEngine {
   Result<void> accept(const std::filesystem::path& file) override;
   Result<void> make_snapshot_of(const std::filesystem::path& file, const ClusterMeta& meta,
                                 const std::vector<KeyedOutcome>& outcomes,
-                                ContentFormat format) override;
+                                ClusterFormat format) override;
 
   // --- The same for every engine ---
 

@@ -47,7 +47,7 @@ class EngineFiles {
   // io_error, disk_full, corrupt.
   virtual Result<void> make_snapshot_of(const std::filesystem::path& file, const ClusterMeta& meta,
                                         const std::vector<KeyedOutcome>& outcomes,
-                                        ContentFormat format) = 0;
+                                        ClusterFormat format) = 0;
 
   // Replaces all content, including the meta, with that of a snapshot of either format, but keeps
   // this node's own node_id and role. No reader or cursor may be in use. The source may become the

@@ -16,6 +16,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/cluster/cluster_format.hpp"
 #include "core/storage/cluster_meta.hpp"
 
 namespace quorate {
@@ -27,10 +28,6 @@ struct EntryRange {
   bool empty() const { return last <= after; }
 };
 
-// How the log describes changes to the content. `rows` is the format of release 0.2. Content in it
-// can follow a leader of that release and be read, but has no draft.
-enum class ContentFormat : std::uint8_t { rows, pages };
-
 class EngineReplica {
  public:
   virtual ~EngineReplica() = default;
@@ -39,8 +36,9 @@ class EngineReplica {
   virtual Result<std::optional<ClusterMeta>> read_meta() = 0;
   // Creates or replaces the meta, durably. No entries are missing afterwards.
   virtual Result<void> write_meta(const ClusterMeta& meta) = 0;
-  // Changes only in EngineFiles::restore().
-  virtual ContentFormat format() const { return ContentFormat::pages; }
+  // Returns `pages` or `rows`. Content in `rows` can follow a leader of release 0.2 and be read,
+  // but has no draft. Changes only in EngineFiles::restore().
+  virtual ClusterFormat format() const { return ClusterFormat::pages; }
 
   // Writes one part of a batch's changes on top of the parts before it, and holds them until
   // commit_at() or release(). Errors: corrupt (the changes were not made for this content, or it

@@ -11,7 +11,8 @@ Result<void> trust_with_accounts(EngineReplica& engine, const Accounts* accounts
   // First, because the engine may be able to mend its state, with the keys and the history.
   Result<void> trusted = engine.trust_content();
   if (trusted || trusted.error().reason != ErrorReason::accounts_lost) return trusted;
-  if (!membership.has_state || accounts == nullptr || accounts->version() == 0) return trusted;
+  if (membership.format < ClusterFormat::catalog || accounts == nullptr || accounts->version() == 0)
+    return trusted;
   auto meta = engine.read_meta();
   if (!meta) return fail(meta);
   ClusterMeta next = std::move(*meta).value();

@@ -154,7 +154,7 @@ class SnapshotFiles final : public SnapshotStore {
 
   Result<void> complete_replacement(EngineFiles& engine, const ClusterMeta& meta,
                                     const std::vector<KeyedOutcome>& outcomes,
-                                    ContentFormat format) override {
+                                    ClusterFormat format) override {
     const fs::path& file = std::exchange(prepared_bytes_, {}) ? prepared_ : replacement_;
     if (auto made = engine.make_snapshot_of(file, meta, outcomes, format); !made) return made;
     if (auto renamed = disk_.rename(file, complete_); !renamed) return renamed;

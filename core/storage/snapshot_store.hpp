@@ -61,7 +61,7 @@ class SnapshotStore {
   // Turns the file or its copy into a complete snapshot with EngineFiles::make_snapshot_of().
   virtual Result<void> complete_replacement(EngineFiles& engine, const ClusterMeta& meta,
                                             const std::vector<KeyedOutcome>& outcomes,
-                                            ContentFormat format) = 0;
+                                            ClusterFormat format) = 0;
 
   // --- the content itself as a base; any one thread at a time; blocks ---
   // Makes a base of the engine's current content. On failure, there is none.

@@ -37,7 +37,7 @@ struct BatchRecord {
   std::vector<KnownTransaction> transactions = {};
   // For EngineReplica::apply(). After decoding, it points into the payload.
   std::string_view changes = {};
-  // Written by release 0.2: `changes` is in ContentFormat::rows.
+  // Written by release 0.2: `changes` is in ClusterFormat::rows.
   bool has_rows = false;
 };
 

@@ -212,10 +212,8 @@ struct TransferCall {
 struct MemberCall {
   Member member;
   bool remove = false;
-  // Sets Membership::has_databases instead. Only a leader makes such a call, for itself.
-  bool allows_databases = false;
-  // With that, also sets Membership::has_state.
-  bool allows_state = false;
+  // Raises Membership::format to this instead. Only a leader makes such a call, for itself.
+  std::optional<ClusterFormat> format = {};
   // Replaces Membership::settings instead, again only for the leader itself.
   std::optional<ClusterSettings> settings = {};
 };
@@ -264,7 +262,7 @@ struct DatabasesCall {
   DatabaseFilter filter;
 };
 
-// Changes the settings, after setting Membership::has_state if necessary. Answered with a
+// Changes the settings, after raising the format to `catalog` if necessary. Answered with a
 // WriteReceipt, which has only its index.
 struct SettingsCall {
   SettingsChange change;

@@ -13,7 +13,7 @@ Result<std::string> ControlEntries::accounts_payload(const Submission& submissio
   if (!current || spare.has_value() != (submission.payload == nullptr))
     return fail(not_leader(node_.id()));
   if (spare) return encode(current->change_since(spare));
-  return accounts_entry(*current, *submission.payload, engine_.format() == ContentFormat::rows);
+  return accounts_entry(*current, *submission.payload, engine_.format() == ClusterFormat::rows);
 }
 
 void ControlEntries::propose(Submission submission) {
@@ -21,7 +21,7 @@ void ControlEntries::propose(Submission submission) {
       .kind = submission.kind, .term = cluster_.leadership.term, .begun_us = node_.now_us()};
   next.payload = submission.payload;
   if (next.kind == EntryKind::membership) {
-    if (submission.change->allows_databases && engine_.format() == ContentFormat::rows) {
+    if (submission.change->format && engine_.format() == ClusterFormat::rows) {
       return submission.done(
           fail(ErrorCode::node_unavailable,
                "The cluster still has the format of release 0.2. Finish its upgrade first."));

@@ -54,7 +54,7 @@ class MemoryEngine : public ReplicatedEngine {
   Result<void> accept(const std::filesystem::path& file) override;
   Result<void> make_snapshot_of(const std::filesystem::path& file, const ClusterMeta& meta,
                                 const std::vector<KeyedOutcome>& outcomes,
-                                ContentFormat format) override;
+                                ClusterFormat format) override;
   Result<std::unique_ptr<Reader>> open_reader() override;
   Result<std::unique_ptr<ContentReader>> open_content_reader() override;
   Result<std::unique_ptr<Cursor>> open_cursor(Query query) override;

@@ -73,8 +73,8 @@ std::string SqliteEngine::version() const {
   return sqlite3_libversion();
 }
 
-ContentFormat SqliteEngine::format() const {
-  return replica_ && copy_ == nullptr ? ContentFormat::rows : ContentFormat::pages;
+ClusterFormat SqliteEngine::format() const {
+  return replica_ && copy_ == nullptr ? ClusterFormat::rows : ClusterFormat::pages;
 }
 
 Result<void> SqliteEngine::execute(const std::string& sql) {
@@ -347,7 +347,7 @@ Result<void> SqliteEngine::accept(const std::filesystem::path& file) {
 Result<void> SqliteEngine::make_snapshot_of(const std::filesystem::path& file,
                                             const ClusterMeta& meta,
                                             const std::vector<KeyedOutcome>& outcomes,
-                                            ContentFormat format) {
+                                            ClusterFormat format) {
   const auto all_outcomes = [&](const OutcomeSink& take) {
     if (auto* former = dynamic_cast<RowCopy*>(replica_.get())) former->for_each_outcome(take);
     for (const KeyedOutcome& outcome : outcomes) {
@@ -374,7 +374,7 @@ Result<void> SqliteEngine::make_snapshot_of(const std::filesystem::path& file,
     if (file_->is_plain) take(record_of_note(kRestoreNote, std::to_string(meta.applied.index)));
   };
   return guarded([&]() -> Result<void> {
-    if (format == ContentFormat::pages) {
+    if (format == ClusterFormat::pages) {
       add_state_to_base(file, meta, all_outcomes, with_restore_note, file_->is_plain);
     } else if (auto marked = mark_as_row_snapshot(file, meta, outcomes); !marked) {
       return marked;
@@ -421,7 +421,7 @@ Result<void> SqliteEngine::replace_file(const std::filesystem::path& adopted) {
   Result<void> renamed = rename_durably(adopted, target);
   ++file_->generation;
   open();
-  if (format() == ContentFormat::rows) remove_database(state_file_of(file_->path));
+  if (format() == ClusterFormat::rows) remove_database(state_file_of(file_->path));
   return renamed;
 }
 

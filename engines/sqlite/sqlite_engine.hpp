@@ -29,7 +29,7 @@ class SqliteEngine : public ReplicatedEngine, public SnapshotSource, public Grou
   Result<bool> is_empty() override;
   Result<void> check_foreign() override;
   Result<void> trust_content() override;
-  ContentFormat format() const override;
+  ClusterFormat format() const override;
 
   Result<BatchOutcome> prepare(const Batch& batch, const PrepareLimits& limits) override;
   Result<BatchOutcome> prepare_step(const Transaction& step, const PrepareLimits& limits) override;
@@ -68,7 +68,7 @@ class SqliteEngine : public ReplicatedEngine, public SnapshotSource, public Grou
   Result<void> accept(const std::filesystem::path& file) override;
   Result<void> make_snapshot_of(const std::filesystem::path& file, const ClusterMeta& meta,
                                 const std::vector<KeyedOutcome>& outcomes,
-                                ContentFormat format) override;
+                                ClusterFormat format) override;
   bool appends_to_base(const std::filesystem::path& file, std::uint64_t bytes) const override;
   Result<void> restore(const std::filesystem::path& source) override;
   std::string guess_snapshot(std::uint64_t offset, std::size_t size) const override;

@@ -158,7 +158,7 @@ bool has_other_copies(const NodeConfig& node, const Membership& membership) {
 // Returns whether the node has other databases, which it can serve without `main`.
 bool has_further_files(const NodeConfig& node, const NodeFiles& files) {
   const auto further = list_database_files(node);
-  return files.latest_membership().has_state && further && !further->empty();
+  return files.latest_membership().format >= ClusterFormat::catalog && further && !further->empty();
 }
 
 // Returns whether a log that does not open is damaged, rather than of another release, and whether

@@ -76,14 +76,15 @@ class DatabaseRecovery {
     // The entries may have upgraded the cluster, and `main` may be behind the catalog.
     Membership membership = next_.cluster().membership;
     membership.members = begun.members;
-    membership.has_state |= begun.has_state || former_.catalog.knows_cluster() ||
-                            (log_.base() && log_.base()->membership.has_state);
-    membership.has_databases |= begun.has_databases || membership.has_state;
+    membership.format = std::max(membership.format, begun.format);
+    if (former_.catalog.knows_cluster() ||
+        (log_.base() && log_.base()->membership.format >= ClusterFormat::catalog))
+      membership.format = ClusterFormat::catalog;
     membership.settings = next_.cluster().settings;
     next_.begin_cluster(membership);
     done = log.write({.hard_state = HardState{.term = end_.term, .voted_for = {}}});
     if (done) done = log.install(end_, membership);
-    if (done && membership.has_databases) done = write_catalog();
+    if (done && membership.format >= ClusterFormat::databases) done = write_catalog();
     if (!done) return fail(done);
     return std::move(losses_);
   }
@@ -307,7 +308,7 @@ Result<RecoveryLosses> recover_databases(const LocalCopy& kept, const RecoveryCh
   if (!former_log) return fail(former_log);
   Result<FormerCatalog> former = read_former_catalog(kept.node, kept.meta.cluster_id, *former_log);
   // Only a cluster without the marker is certain to have had no other database.
-  if (!former && (choices.only_main || !stored->membership.has_databases))
+  if (!former && (choices.only_main || stored->membership.format < ClusterFormat::databases))
     former = rescue_cluster_state(*former_log);
   if (former && choices.only_main) former->catalog.drop_databases();
   if (!former) return fail(former.error().code, about_lost_catalog(former.error().message));

@@ -34,7 +34,7 @@ Result<void> read_log(LocalCopy& copy) {
 
 bool tells_of_databases(const Entry& entry) {
   if (entry.kind != EntryKind::membership) return entry.kind == EntryKind::catalog;
-  return parse_membership(*entry.payload).value_or(Membership()).has_databases;
+  return parse_membership(*entry.payload).value_or(Membership()).format >= ClusterFormat::databases;
 }
 
 // After a crash, only the log may tell of the upgrade: the state of `main`, which has the members,
@@ -42,8 +42,9 @@ bool tells_of_databases(const Entry& entry) {
 Result<bool> has_further_databases(const LocalCopy& copy) {
   const auto files = list_database_files(copy.node);
   if (!files) return fail(files);
-  if (copy.meta.membership.has_databases || fs::exists(catalog_file_of(copy.node)) ||
-      !files->empty() || (copy.log.base && copy.log.base->membership.has_databases))
+  if (copy.meta.membership.format >= ClusterFormat::databases ||
+      fs::exists(catalog_file_of(copy.node)) || !files->empty() ||
+      (copy.log.base && copy.log.base->membership.format >= ClusterFormat::databases))
     return true;
   if (!fs::exists(copy.log_directory)) return false;
   bool is_upgraded = false;

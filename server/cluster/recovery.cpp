@@ -175,8 +175,8 @@ Result<void> begin_recovery(const LocalCopy& kept, const std::string& cluster_id
     if (auto done = (*log)->set_identity(identity); !done) return done;
     const Membership membership{
         .members = {member},
-        .has_databases = kept.further.has_value() || kept.meta.membership.has_databases,
-        .has_state = kept.meta.membership.has_state,
+        .format = std::max(kept.meta.membership.format,
+                           kept.further ? ClusterFormat::databases : ClusterFormat::pages),
         .settings = kept.meta.membership.settings};
     return (*log)->install(kept.meta.applied, membership);
   };

@@ -1,5 +1,6 @@
 #include "server/cluster/release_gate.hpp"
 
+#include <algorithm>
 #include <string>
 
 namespace quorate {
@@ -12,19 +13,20 @@ constexpr int kProtocolOfDatabases = 20;
 
 void ReleaseGate::follow(const Membership& membership) {
   const std::lock_guard lock(mutex_);
-  is_closed_ = is_closed_ || membership.has_databases;
-  has_state_ = has_state_ || membership.has_state;
+  format_ = std::max(format_, membership.format);
 }
 
 Result<void> ReleaseGate::admit(const PeerHello& hello) {
   const std::lock_guard lock(mutex_);
   Result<void> verdict;
-  if (is_closed_ && hello.formats.newest < (has_state_ ? kProtocolOfState : kProtocolOfDatabases)) {
+  const bool has_state = format_ >= ClusterFormat::catalog;
+  if (format_ >= ClusterFormat::databases &&
+      hello.formats.newest < (has_state ? kProtocolOfState : kProtocolOfDatabases)) {
     verdict =
         fail(ErrorCode::identity_mismatch,
              "Node " + hello.node + " runs an earlier release of Quorate (protocol " +
                  std::to_string(hello.formats.newest) + "), which cannot store this cluster's " +
-                 (has_state_ ? "volumes and settings" : "several databases") + ". Upgrade it.");
+                 (has_state ? "volumes and settings" : "several databases") + ". Upgrade it.");
   }
   if (const auto candidate = candidates_.find(hello.node); candidate != candidates_.end())
     candidate->second = verdict;

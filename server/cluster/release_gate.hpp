@@ -10,12 +10,12 @@
 
 namespace quorate {
 
-// The first protocol of releases that know Membership::has_state.
+// The first protocol of releases that know ClusterFormat::catalog.
 inline constexpr int kProtocolOfState = 21;
 
 class ReleaseGate {
  public:
-  // Closes the gate for good if the membership has either.
+  // Closes the gate for good to releases that do not know the membership's format.
   void follow(const Membership& membership);
 
   // Error: identity_mismatch, which says what to do.
@@ -29,8 +29,7 @@ class ReleaseGate {
  private:
   // Guards all members below.
   mutable std::mutex mutex_;
-  bool is_closed_ = false;
-  bool has_state_ = false;
+  ClusterFormat format_ = ClusterFormat::pages;
   std::map<NodeId, Result<void>> candidates_;
 };
 

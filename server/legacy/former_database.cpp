@@ -191,7 +191,9 @@ std::optional<Compatibility> release_of_files(const NodeConfig& node) {
     if (!fs::exists(state)) {
       SQLite::Database database = open_for_reading(node.database, has_wal(node.database));
       const std::optional<std::int64_t> format = find_file_format(database);
-      return format && *format < kFileFormat ? std::optional(Compatibility::v0_2) : std::nullopt;
+      return format && *format < std::to_underlying(ClusterFormat::pages)
+                 ? std::optional(Compatibility::v0_2)
+                 : std::nullopt;
     }
     // This first look leaves the files of later releases untouched.
     if (SQLite::Database stored = open_for_reading(state, false); has_stamps(stored))

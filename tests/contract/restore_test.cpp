@@ -32,7 +32,7 @@ TEST_CASE(
     meta.clock_us = 5'000'000;
     expect_ok(engine->accept(file));
     expect_ok(engine->make_snapshot_of(file, meta, {{"kept", 1'000'000, "outcome"}},
-                                       ContentFormat::pages));
+                                       ClusterFormat::pages));
     CHECK(engine.value("SELECT count(*) FROM present") == integer(0));
 
     engine.detach_follower();
@@ -57,7 +57,7 @@ TEST_CASE("the same file makes equal content on every node") {
       std::filesystem::copy_file(file, copy);
       expect_ok((*engine)->accept(copy));
       expect_ok((*engine)->make_snapshot_of(copy, test_meta("n1"), {{"kept", 1'000'000, "outcome"}},
-                                            ContentFormat::pages));
+                                            ClusterFormat::pages));
       engine->detach_follower();
       expect_ok((*engine)->restore(copy));
     }

@@ -58,8 +58,8 @@ class SimEngine final : public MemoryEngine, public GroupCommitter {
   static bool has_rows(const MemoryDisk& content) {
     return content.current()->outcomes.find(kRowsMark) != nullptr;
   }
-  ContentFormat format() const override {
-    return has_rows(*content_) ? ContentFormat::rows : ContentFormat::pages;
+  ClusterFormat format() const override {
+    return has_rows(*content_) ? ClusterFormat::rows : ClusterFormat::pages;
   }
 
   Result<BatchOutcome> prepare(const Batch& batch, const PrepareLimits& limits) override {

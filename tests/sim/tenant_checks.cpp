@@ -13,16 +13,18 @@ void World::follow_log(const Host& host, Index commit) {
   for (Index index = catalog_.position().index + 1; index <= commit && host.log.holds(index);
        ++index) {
     const Entry& entry = host.log.at(index);
-    if (entry.database != kMainDatabase && !logged_members_.rbegin()->second.has_databases)
+    if (entry.database != kMainDatabase &&
+        logged_members_.rbegin()->second.format < ClusterFormat::databases)
       throw Violation("entry " + std::to_string(index) + " names a database before the upgrade");
-    if (entry.database == kClusterEntry && !logged_members_.rbegin()->second.has_state)
+    if (entry.database == kClusterEntry &&
+        logged_members_.rbegin()->second.format < ClusterFormat::catalog)
       throw Violation("entry " + std::to_string(index) + " changes a state that is still in main");
     if (is_unfinished_part(entry)) ledgers_.at(entry.database).unfinished_parts.insert(index);
     if (entry.kind == EntryKind::mode) logged_modes_[index] = decode_mode(*entry.payload).value();
     if (entry.kind == EntryKind::membership) {
       const Membership& before = logged_members_.rbegin()->second;
       const Membership& after = logged_members_[index] = parse_membership(*entry.payload).value();
-      if ((before.has_databases && !after.has_databases) || (before.has_state && !after.has_state))
+      if (after.format < before.format)
         throw Violation("entry " + std::to_string(index) + " takes the upgrade back");
     }
     [[maybe_unused]] const Result<void> changed = catalog_.apply(entry);
@@ -123,7 +125,7 @@ void World::check_former_release() {
     coordinator_for_client().change_settings(
         {}, operator_options(), [&upgraded](auto index) { upgraded = std::move(index); });
     await(upgraded);
-    if (logged_members_.rbegin()->second.has_databases && leader() == head)
+    if (logged_members_.rbegin()->second.format >= ClusterFormat::databases && leader() == head)
       throw Violation("the cluster was upgraded while " + network_.former_release + " ran 0.3");
   }
   network_.former_release.clear();

@@ -456,7 +456,8 @@ void World::run_scenarios() {
 }
 
 Summary World::run() {
-  if (scheduler_.random.chance(100) && !memberships_[0].has_state) start_with_upgrade();
+  if (scheduler_.random.chance(100) && memberships_[0].format < ClusterFormat::catalog)
+    start_with_upgrade();
   for (auto& host : hosts_) {
     if (!host->is_out && !is_up(*host)) start(*host);
   }

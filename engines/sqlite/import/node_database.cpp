@@ -41,7 +41,7 @@ std::unique_ptr<SqliteCopy> open_by_format(const fs::path& file) {
   if (!is_format_of_pages(format) && belongs_to_state(file))
     throw_damage("_cluster_meta is not as it was written");
   if (!format) return nullptr;
-  if (*format > kStateFormat) throw_later_format(database, *format);
+  if (is_later_format(format)) throw_later_format(database, *format);
   if (!is_format_of_pages(format)) return std::make_unique<RowCopy>(file);
   return std::make_unique<PageCopy>(file, load_own_row(database), find_own_page(database));
 }

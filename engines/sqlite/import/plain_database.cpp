@@ -50,7 +50,7 @@ std::unique_ptr<SqliteCopy> open_rewritten(const fs::path& file) {
   if (!fs::exists(state_file_of(file)) ||
       fs::exists(with_suffix(link_target(state_file_of(file)), "-wal")))
     throw_missing_stamp();
-  OwnRow stamp{.format = kDatabasesFormat};
+  OwnRow stamp{.format = ClusterFormat::databases};
   {
     StateDatabase state(state_file_of(file), StateDatabase::Access::read);
     const Checkpoint checkpoint = state.checkpoint();
@@ -99,7 +99,7 @@ Result<void> create_plain_database(const fs::path& file, const ClusterMeta& meta
                    .state_id = new_state_id(layout),
                    .pages_digest = checksums.digest(),
                    .sqlite_version = SQLITE_VERSION_NUMBER,
-                   .format = kDatabasesFormat};
+                   .format = ClusterFormat::databases};
   const FirstState first{.checkpoint = checkpoint_of(row, layout, checksums),
                          .checksums = checksums,
                          .change = {.membership = meta.membership, .accounts = meta.accounts}};

@@ -235,7 +235,7 @@ OwnRow row_of(const Head& head) {
           .has_accounts = !head.meta.accounts.empty(),
           .pages_digest = head.pages_digest,
           .sqlite_version = head.sqlite_version,
-          .format = head.own_page == 0 ? kDatabasesFormat : format_for(head.meta.membership)};
+          .format = head.own_page == 0 ? ClusterFormat::databases : head.meta.membership.format};
 }
 
 void write_adopted_row(const fs::path& file, Input& input, const PageLayout& layout,

@@ -40,7 +40,7 @@ CopyState::CopyState(const std::filesystem::path& file, const Footprint& footpri
     throw_damage("its write-ahead log has lost commits");
 }
 
-Result<void> CopyState::raise_format(int format) {
+Result<void> CopyState::raise_format(ClusterFormat format) {
   if (format <= database_.format()) return {};
   database_.write([&] { database_.store_format(format); });
   return log_.sync();

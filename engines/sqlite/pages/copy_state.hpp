@@ -28,7 +28,7 @@ class CopyState {
   Result<void> apply(const CopyProgress& after, const MetaChange& change, HeldHistory* added,
                      bool tells_of_restore);
   // Raises the file's format to this one, durably, if it is lower.
-  Result<void> raise_format(int format);
+  Result<void> raise_format(ClusterFormat format);
   // Runs writes to the history in one transaction.
   void write_history(const std::function<void(HistoryKeeper&)>& writes);
   // Derives the lineage of the history that is stored. On a full disk, the next write does.

@@ -40,7 +40,7 @@ std::optional<OwnRow> load_header_stamp(std::string_view first_page) {
   row.progress.applied.index = index_in_header(first_page);
   row.pages_digest = wide_field_at(first_page, kStampedDigestField);
   row.state_id = field_at(first_page, kStampedIdField) ^ checksum_of_header_stamp(first_page);
-  row.format = kDatabasesFormat;
+  row.format = ClusterFormat::databases;
   return row;
 }
 

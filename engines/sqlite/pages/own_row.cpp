@@ -178,7 +178,8 @@ void throw_later_format(const SQLite::Database& database, std::int64_t format) {
                      .message = "A later release of Quorate has written " + database.getFilename() +
                                 ": it has format " + std::to_string(format) +
                                 ", and this release knows formats up to " +
-                                std::to_string(kStateFormat) + ". Run the later release."});
+                                std::to_string(std::to_underlying(kNewestFormat)) +
+                                ". Run the later release."});
 }
 
 OwnRow load_own_row(SQLite::Database& database) {
@@ -202,7 +203,7 @@ OwnRow load_own_row(SQLite::Database& database) {
       .state_id = number("state_id"),
       .pages_digest = number("pages_digest"),
       .sqlite_version = static_cast<std::uint32_t>(number("sqlite_version")),
-      .format = static_cast<int>(number("format"))};
+      .format = static_cast<ClusterFormat>(number("format"))};
   if (record_of(row).checksum() != number("checksum"))
     throw_damage("the row of _cluster_meta does not match its checksum");
   return row;

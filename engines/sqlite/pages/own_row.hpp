@@ -10,6 +10,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "core/data/bytes.hpp"
 #include "core/storage/replicated_engine.hpp"
@@ -17,20 +18,12 @@
 
 namespace quorate {
 
-// The version of a node's database and state database.
-inline constexpr int kFileFormat = 3;
-// The same layout, in a cluster with further databases. A release that knows only `main` must not
-// open these files: it would take the log for damaged.
-inline constexpr int kDatabasesFormat = 4;
-// The same again, for `main` in a cluster whose catalog holds its state.
-inline constexpr int kStateFormat = 5;
-
-inline bool is_format_of_pages(std::optional<std::int64_t> format) {
-  return format >= kFileFormat && format <= kStateFormat;
+// These two judge the number that a file has for its ClusterFormat.
+inline bool is_later_format(std::optional<std::int64_t> number) {
+  return number > std::to_underlying(kNewestFormat);
 }
-inline int format_for(const Membership& membership) {
-  if (membership.has_state) return kStateFormat;
-  return membership.has_databases ? kDatabasesFormat : kFileFormat;
+inline bool is_format_of_pages(std::optional<std::int64_t> number) {
+  return number >= std::to_underlying(ClusterFormat::pages) && !is_later_format(number);
 }
 
 // What every entry may change.
@@ -65,8 +58,9 @@ struct OwnRow {
   std::uint64_t pages_digest = 0;
   // SQLITE_VERSION_NUMBER of the SQLite that has computed the indexes, or kApplicationsSqlite.
   std::uint32_t sqlite_version = 0;
-  // Never above the format of the state database, and never lowered.
-  int format = kFileFormat;
+  // Never above the format of the state database, and never lowered. It keeps out an earlier
+  // release, which would take the log for damaged.
+  ClusterFormat format = ClusterFormat::pages;
 };
 
 // Returns the row's part of the meta.

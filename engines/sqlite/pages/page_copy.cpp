@@ -140,7 +140,7 @@ Result<void> PageCopy::write_meta(const ClusterMeta& meta) {
   if (!check_row_is_known()) next.sqlite_version = kApplicationsSqlite;
   next.progress = progress_of(meta);
   next.has_accounts |= !meta.accounts.empty();
-  next.format = std::max(next.format, format_for(meta.membership));
+  next.format = std::max(next.format, meta.membership.format);
   if (!has_checksums_of_file()) committed_->checksums = file_.compute_checksums(layout());
   return level(std::move(next), {.membership = meta.membership, .accounts = meta.accounts});
 }
@@ -282,7 +282,7 @@ Result<void> PageCopy::commit_at(Position position, const MetaChange& change) {
   if (auto begun = begin_writing(); !begun) return begun;
   // An earlier release takes a later format in the file for damage, unless the state has it too.
   if (change.membership) {
-    if (auto raised = state_->raise_format(format_for(*change.membership)); !raised) return raised;
+    if (auto raised = state_->raise_format(change.membership->format); !raised) return raised;
   }
   CopyProgress next = progress_after(progress_, position, change);
   if (pages_.has_batch()) next.digest = chain(next.digest, pages_.finish_digest());
@@ -351,7 +351,7 @@ Result<void> PageCopy::commit_file(const CopyProgress& next, const MetaChange& c
   row.progress = next;
   row.log_base = log_base_;
   row.has_accounts |= change.accounts.has_value();
-  if (change.membership) row.format = std::max(row.format, format_for(*change.membership));
+  if (change.membership) row.format = std::max(row.format, change.membership->format);
   if (pages_.has_batch()) {
     row.pages_digest = pages_.head().digest_after;
     row.sqlite_version = pages_.head().sqlite_version;

@@ -63,7 +63,8 @@ std::uint64_t number_in(SQLite::Database& database, const char* sql) {
 std::uint64_t checked_id(SQLite::Database& database) {
   const std::uint64_t format = number_in(database, "PRAGMA user_version");
   const bool is_confirmed = format == number_in(database, "PRAGMA application_id");
-  if (format > kStateFormat && is_confirmed) throw_later_format(database, as_signed(format));
+  if (is_later_format(as_signed(format)) && is_confirmed)
+    throw_later_format(database, as_signed(format));
   if (!is_format_of_pages(as_signed(format)) || !is_confirmed)
     throw_damage("it is not a state database");
   return number_in(database, "SELECT id FROM state");
@@ -192,8 +193,8 @@ void store_checkpoint(SQLite::Database& database, const Checkpoint& checkpoint,
 }
 
 // The format is stored twice, so that damage is not taken for a later release.
-void set_format(SQLite::Database& database, int format) {
-  const std::string number = std::to_string(format);
+void set_format(SQLite::Database& database, ClusterFormat format) {
+  const std::string number = std::to_string(std::to_underlying(format));
   database.exec("PRAGMA user_version = " + number + "; PRAGMA application_id = " + number);
 }
 
@@ -212,8 +213,8 @@ Checkpoint checkpoint_of(const OwnRow& row, const PageLayout& layout, const Chec
 }
 
 // The file is built in memory, so that it takes one write and one fsync.
-Result<void> StateDatabase::create(const std::filesystem::path& file, std::uint64_t id, int format,
-                                   const FirstState* first) {
+Result<void> StateDatabase::create(const std::filesystem::path& file, std::uint64_t id,
+                                   ClusterFormat format, const FirstState* first) {
   const std::string bytes = stamped_file_of([&](SQLite::Database& database) {
     database.exec(kCreateState);
     set_format(database, format);
@@ -267,11 +268,11 @@ void StateDatabase::check_pages() {
   if (vfs_) database_.exec("SELECT count(data) FROM sqlite_dbpage");
 }
 
-int StateDatabase::format() {
-  return database_.execAndGet("PRAGMA user_version").getInt();
+ClusterFormat StateDatabase::format() {
+  return static_cast<ClusterFormat>(database_.execAndGet("PRAGMA user_version").getInt());
 }
 
-void StateDatabase::store_format(int format) {
+void StateDatabase::store_format(ClusterFormat format) {
   set_format(database_, format);
 }
 

@@ -60,7 +60,8 @@ class StateDatabase {
   // Replaces the file with a new state, durably. It is empty if `first` is null. Errors: io_error,
   // disk_full.
   static Result<void> create(const std::filesystem::path& file, std::uint64_t id,
-                             int format = kFileFormat, const FirstState* first = nullptr);
+                             ClusterFormat format = ClusterFormat::pages,
+                             const FirstState* first = nullptr);
   // Repairs what mend_stamped_file() can. Otherwise leaves the file as it is, and does not fail. No
   // connection may be writing.
   static void mend(const std::filesystem::path& file);
@@ -71,7 +72,7 @@ class StateDatabase {
   SQLite::Database& database() { return database_; }
   // See OwnRow::state_id.
   std::uint64_t id() const { return id_; }
-  int format();
+  ClusterFormat format();
 
   // Reads all pages, and fails with SQLITE_IOERR_DATA at one that is wrong.
   void check_pages();
@@ -99,7 +100,7 @@ class StateDatabase {
   void write(const std::function<void()>& writes);
   void store(std::uint64_t index, std::int64_t now_us, const MetaChange& change);
   void store(const StoredOutcome& outcome);
-  void store_format(int format);
+  void store_format(ClusterFormat format);
   // Stores the checksums that have changed.
   void store(const Checkpoint& checkpoint, const Checksums& checksums);
 

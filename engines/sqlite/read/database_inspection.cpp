@@ -39,7 +39,7 @@ Result<InspectedDatabase> inspect_database(const std::filesystem::path& file) {
     if (auto sound = check_soundness(database); !sound) return fail(sound);
     InspectedDatabase found{.content = digest_content(database)};
     const std::optional<std::int64_t> format = find_file_format(database);
-    if (format > kStateFormat) throw_later_format(database, *format);
+    if (is_later_format(format)) throw_later_format(database, *format);
     std::optional<OwnRow> row;
     if (is_format_of_pages(format)) row = load_own_row(database);
     if (!format) row = find_plain_row(file);

@@ -91,7 +91,7 @@ Result<void> RestoredCluster::begin(const NodeConfig& node, Index index) {
   if (done) done = (*log)->install(end, meta->membership);
   if (done) done = (*log)->write({.hard_state = HardState{.term = end.term, .voted_for = {}}});
   if (done) done = catalog_.apply(made_up_entry(end, kMainDatabase, EntryKind::noop));
-  if (!done || !meta->membership.has_databases) return done;
+  if (!done || meta->membership.format < ClusterFormat::databases) return done;
   return write_catalog_file(system_disk(), catalog_file_of(node),
                             {.cluster_id = id_, .instance = stored->instance, .catalog = catalog_});
 }

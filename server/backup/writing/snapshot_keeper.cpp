@@ -24,7 +24,7 @@ std::string name_for_backup(const DatabaseDirectory& databases, DatabaseId id) {
 
 bool SnapshotKeeper::has_catalog() const {
   const std::shared_ptr<const Catalog> known = parts_.databases.known_catalog();
-  return !known || known->cluster().membership.has_databases;
+  return !known || known->cluster().membership.format >= ClusterFormat::databases;
 }
 
 bool SnapshotKeeper::is_awaited(const BackupCatalog& files) const {
@@ -130,7 +130,7 @@ Result<void> SnapshotKeeper::begin(const Round& round) {
   if (!renews && !is_manifest_due_ && needs_.due().empty()) return {};
   const std::shared_ptr<const Catalog> known = parts_.databases.known_catalog();
   if (!known) return fail(ErrorCode::node_unavailable, "This node has no list of the databases.");
-  const bool is_listed = known->cluster().membership.has_databases;
+  const bool is_listed = known->cluster().membership.format >= ClusterFormat::databases;
   if (is_listed && known->position().index < parts_.unfinished.end()) return {};
   Job job{.manifest = {.index = known->position().index,
                        .log_after = renews ? parts_.unfinished.all_after()

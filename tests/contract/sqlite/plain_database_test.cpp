@@ -214,9 +214,9 @@ TEST_CASE("plain: a database is forked from main and back, by way of a base for 
     expect_value((*from)->backup(base));
     CHECK(whole_file(base).substr(72, 20) == std::string(20, '\0'));
     expect_ok((*from)->accept(base));
-    CHECK_FALSE((*to)->make_snapshot_of(base, test_meta("n1"), {}, ContentFormat::pages));
+    CHECK_FALSE((*to)->make_snapshot_of(base, test_meta("n1"), {}, ClusterFormat::pages));
     expect_ok((*to)->accept(base));
-    expect_ok((*to)->make_snapshot_of(base, test_meta("n1"), {}, ContentFormat::pages));
+    expect_ok((*to)->make_snapshot_of(base, test_meta("n1"), {}, ClusterFormat::pages));
     expect_ok((*to)->restore(base));
     // A plain database notes each restore for its mounts.
     ContentDigest content = to->content();
@@ -290,7 +290,8 @@ TEST_CASE("sqlite: the files of main get format 4 with the first further databas
   engine.detach_follower();
   expect_ok(engine->commit_at({1, 1}, {.membership = Membership{}}));
   CHECK(formats_of(engine) == Formats{3, 3});
-  expect_ok(engine->commit_at({2, 1}, {.membership = Membership{.has_databases = true}}));
+  expect_ok(
+      engine->commit_at({2, 1}, {.membership = Membership{.format = ClusterFormat::databases}}));
   CHECK(formats_of(engine) == Formats{4, 4});
 
   TestEngine restored("sqlite", "n2");

@@ -101,8 +101,8 @@ TEST_CASE("a page of databases keeps its fields") {
 TEST_CASE("the text of a membership changes only with the first further database") {
   Membership membership = sample_membership();
   const std::string former = to_text(membership);
-  CHECK_FALSE(parse_membership(former).value().has_databases);
-  membership.has_databases = true;
+  CHECK(parse_membership(former).value().format == ClusterFormat::pages);
+  membership.format = ClusterFormat::databases;
   CHECK(to_text(membership) == former + "databases\n");
   CHECK(parse_membership(to_text(membership)).value() == membership);
 }
