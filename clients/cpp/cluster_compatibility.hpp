@@ -2,7 +2,7 @@
 #pragma once
 
 #include "common/json/json_tree.hpp"
-#include "core/cluster/compatibility.hpp"
+#include "core/cluster/behaviours.hpp"
 
 namespace quorate {
 

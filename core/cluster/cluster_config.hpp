@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
+#include "core/cluster/behaviours.hpp"
 #include "core/cluster/cluster_settings.hpp"
-#include "core/cluster/compatibility.hpp"
 #include "core/cluster/database_id.hpp"
 #include "core/data/consistency_mode.hpp"
 #include "core/data/parameter_rows.hpp"
@@ -108,6 +108,8 @@ struct CoreLimits {
   // Lifetime of one stream. The database has to keep what a stream sees until it ends.
   Live<std::chrono::milliseconds> stream_time = std::chrono::milliseconds(600'000);
   Live<Compatibility> compatibility = kNewestCompatibility;
+
+  Behaviours behaviours() const { return behaviours_of(compatibility); }
 };
 
 struct Timing {

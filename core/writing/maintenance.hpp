@@ -2,7 +2,7 @@
 // cannot be split, so only their deadline limits them, and other writes wait.
 #pragma once
 
-#include "core/cluster/compatibility.hpp"
+#include "core/cluster/behaviours.hpp"
 #include "core/data/transaction.hpp"
 
 namespace quorate {
@@ -18,9 +18,9 @@ bool is_maintenance(const Transaction& transaction);
 // right to those. Creating something temporary does not count.
 bool changes_schema(const Transaction& transaction);
 
-// Whether it is a schema change that other writes wait for. Up to 0.3, it had the usual limits.
+// Whether it is a schema change that other writes wait for.
 inline bool is_unlimited_change(const Transaction& transaction, Compatibility release) {
-  return release > Compatibility::v0_3 && changes_schema(transaction);
+  return behaviours_of(release).has_unlimited_schema_changes && changes_schema(transaction);
 }
 
 }  // namespace quorate

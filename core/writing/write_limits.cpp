@@ -82,7 +82,7 @@ PrepareLimits WriteLimits::of(std::vector<Submission>& submissions, const Batch&
           .memory_bytes = result_memory().limit() / 2,
           .stop = stop,
           .all_kept_bytes =
-              *node_.limits().compatibility >= Compatibility::v0_5 ? room.kept_bytes : kAnyGrowth};
+              node_.limits().behaviours().limits_kept_bytes ? room.kept_bytes : kAnyGrowth};
 }
 
 // Most schema changes are quick, and share a batch. One that is not goes back to the queue like any

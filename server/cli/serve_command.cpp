@@ -327,7 +327,7 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
   roster = {};
   // A process with all nodes has nobody to leave its clients to.
   const bool delays =
-      (!config.cluster.member.id.empty() && *limits.core.compatibility > Compatibility::v0_3) ||
+      (!config.cluster.member.id.empty() && limits.core.behaviours().delays_shutdown) ||
       loaded.given.contains("shutdown-delay-ms");
   const auto delay = delays ? config.http.timeouts.shutdown_delay : std::chrono::milliseconds(0);
   const ShutdownWatchdog deadline(delay + 2 * config.http.timeouts.shutdown + 2 * kLastAnswers);

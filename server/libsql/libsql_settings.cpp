@@ -32,7 +32,7 @@ LibsqlAnswer LibsqlStream::use_pragma(const PragmaUse& use) {
     const bool is_on = !is_off_for_stream && pragmas_.is_on(use.pragma);
     return {.columns = {std::string(use.name)}, .rows = {{std::int64_t{is_on ? 1 : 0}}}};
   }
-  const bool is_ignored = is_about_keys && *access_.limits.compatibility <= Compatibility::v0_3;
+  const bool is_ignored = is_about_keys && !access_.limits.behaviours().obeys_foreign_keys_pragma;
   if (is_about_keys && !is_in_transaction_) {
     transaction_.checks_references_at_end = !*use.value;
   } else if (!is_ignored && !is_off_for_stream && access_.dialect == SqlDialect::sqlite) {
@@ -44,7 +44,7 @@ LibsqlAnswer LibsqlStream::use_pragma(const PragmaUse& use) {
 
 void LibsqlStream::note_orphans() {
   transaction_.keeps_orphans = (transaction_.checks_references_at_end &&
-                                *access_.limits.compatibility > Compatibility::v0_3) ||
+                                access_.limits.behaviours().obeys_foreign_keys_pragma) ||
                                pragmas_.has_sent_foreign_keys();
 }
 

@@ -103,8 +103,8 @@ int run_sql(SqlFlags& flags) {
   const Result<JsonTree> cluster = flags.server.learn_nodes();
   if (!cluster) return report_failure(cluster.error().message);
   const Compatibility compat = named->value_or(compatibility_in(*cluster));
-  const bool is_plain = compat <= Compatibility::v0_2;
-  if (flags.formulas.empty()) flags.formulas = is_plain ? "keep" : "escape";
+  const bool is_bare = behaviours_of(compat).prints_bare_csv;
+  if (flags.formulas.empty()) flags.formulas = is_bare ? "keep" : "escape";
   const Result<std::string> identity = identity_of_data(flags.server, *cluster);
   if (!identity) return report_failure(identity.error().message);
   const JsonTree& nodes = (*cluster)["nodes"];
@@ -116,7 +116,7 @@ int run_sql(SqlFlags& flags) {
                        .encoding = flags.encoding,
                        .print = {.format = *parse_print_format(flags.format),
                                  .escapes_formulas = flags.formulas == "escape",
-                                 .quotes_least = is_plain},
+                                 .quotes_least = is_bare},
                        .compat = compat};
   SqlShell shell(session, is_interactive);
   cancel_on(SIGINT, flags.server.is_cancelled);

@@ -188,8 +188,9 @@ Result<JsonTree> wait_for_all_nodes(Flags& flags) {
 
 // Shows the mounts and the volumes. Returns false if a volume that counts is down.
 bool show_clients(Flags& flags, const JsonTree& cluster) {
-  const bool judges = flags.wait_s == 0 && (flags.judges_applications ||
-                                            compatibility_in(cluster) >= Compatibility::v0_6);
+  const bool judges =
+      flags.wait_s == 0 &&
+      (flags.judges_applications || behaviours_of(compatibility_in(cluster)).judges_applications);
   if (flags.is_json && !judges) return true;
   if (!flags.is_json) std::cout << draw_mounts(flags.server, terminal_width()) << std::flush;
   const Result<JsonTree> volumes = list_volumes(flags.server);

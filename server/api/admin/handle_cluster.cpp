@@ -102,8 +102,8 @@ HandlerResult get_cluster(const ClusterServices& services, const HttpRequest& re
   const SettingsStatus settings = services.settings.status(health.cluster);
   co_await judge_backup_settings(judged, settings, health);
   if (request.is_of_tenant) health = health_for_tenant(std::move(health));
-  const bool is_of_0_1 = settings.compatibility == Compatibility::v0_1;
-  JsonTree json = to_json(health, services.legacy_roles || is_of_0_1);
+  const Behaviours behaviours = behaviours_of(settings.compatibility);
+  JsonTree json = to_json(health, services.legacy_roles || behaviours.has_legacy_roles);
   json["settings"] = to_json(
       request.is_of_tenant ? SettingsStatus{.compatibility = settings.compatibility} : settings);
   co_return HttpResponse{.body = to_text(json)};

@@ -22,10 +22,7 @@ Result<std::optional<std::size_t>> decode_rows(const JsonPointer& place, JsonVal
 
 Result<IngestOptions> with_target_options(const HttpRequest& request, IngestOptions options,
                                           Compatibility release) {
-  // Release 0.2 had no uploads of CSV, and 0.3 none of NDJSON into a table.
-  if (options.is_csv)
-    options.csv =
-        default_csv_options(release < Compatibility::v0_3 ? Compatibility::v0_4 : release);
+  if (options.is_csv) options.csv = default_csv_options(behaviours_of(release).csv_uploads);
   for (const QueryParameter& parameter : request.query) {
     if (auto set = options.csv.set(parameter.name, parameter.value); !set) return fail(set);
   }

@@ -87,7 +87,7 @@ Webhook changed_webhook(Webhook webhook, const WebhookRequest& wanted, std::uint
   if (webhook.id.empty()) {
     webhook.id = random_id();
     webhook.secret = make_webhook_secret();
-    if (release > Compatibility::v0_3) webhook.part_bytes = kUsualPartBytes;
+    if (behaviours_of(release).splits_webhook_messages) webhook.part_bytes = kUsualPartBytes;
   }
   if (webhook.run.empty() || wanted.after || wanted.skips_to_now) {
     webhook.run = random_id();
