@@ -32,7 +32,8 @@ struct LaneParts {
   const ClusterState& cluster;
   const NodeHealth& health;
   const SpaceKeeper& disks;
-  const FormatSwitch& format;
+  // Null unless LaneRole::may_have_rows().
+  const FormatSwitch* format;
 };
 
 class LaneRole {
@@ -52,6 +53,8 @@ class LaneRole {
   const std::shared_ptr<OutcomeMemory>& outcomes() const { return outcomes_; }
   StallWatch& stall_watch() { return stall_watch_; }
 
+  // Whether the database can be from release 0.2, which had only one.
+  virtual bool may_have_rows() const { return false; }
   // Sets the engine, which has a meta unless `lacks_meta`, the snapshots and
   // ReplicaStart::log_base. Blocks.
   virtual Result<void> open_files(OpenedLane& opened);

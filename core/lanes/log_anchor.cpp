@@ -78,8 +78,8 @@ void LogAnchor::on_change(const LaneParts& lane) {
              .log_needed_from = replica.log_needed_from(),
              .fetches_snapshot = replica.fetches_snapshot() && lane.health.is_running(),
              .awaits_space = lane.disks.awaits_space(),
-             .could_lead = lane.format.could_lead(),
-             .stops_writes = lane.format.stops_writes()};
+             .could_lead = lane.format->could_lead(),
+             .stops_writes = lane.format->stops_writes()};
 }
 
 void LogAnchor::on_applied(const LaneParts& lane) {

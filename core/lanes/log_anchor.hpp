@@ -42,6 +42,7 @@ class LogAnchor final : public LaneRole {
   void move_on();
 
  private:
+  bool may_have_rows() const override { return true; }
   Result<void> open_files(OpenedLane& opened) override;
   Position required_of(const OpenedLane& opened) const override {
     return {.index = opened.start.log_base};
