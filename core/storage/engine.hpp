@@ -23,6 +23,7 @@
 #include "core/data/table_description.hpp"
 #include "core/data/transaction.hpp"
 #include "core/history/history_query.hpp"
+#include "core/storage/database_policy.hpp"
 #include "core/storage/prepare_limits.hpp"
 
 namespace quorate {
@@ -131,9 +132,7 @@ struct EngineOptions {
   std::string uri;
   // Where the engine may report its work. Null if nobody looks at it.
   std::shared_ptr<DatabaseActivity> activity = {};
-  // Applications may see the file itself, so it must have no table of Quorate's own. True for every
-  // database but `main`. There may be thousands of these, most of them closed.
-  bool is_plain = false;
+  DatabasePolicy policy = kMainPolicy;
 };
 
 class StorageEngine {

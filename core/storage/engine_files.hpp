@@ -37,7 +37,7 @@ class EngineFiles {
   // Turns a database file of this kind, whatever its origin, into a base: a file that every node
   // takes byte for byte. Checks it like check_foreign(), and removes what another cluster has left
   // in it. Works in place; if interrupted, the file is unusable. May be called from any thread.
-  // The base fits only engines with the same EngineOptions::is_plain. Errors: io_error and
+  // The base fits only engines with the same EngineOptions::policy. Errors: io_error and
   // disk_full; any other error says what is wrong with the file.
   virtual Result<void> accept(const std::filesystem::path& file) = 0;
 

@@ -231,7 +231,7 @@ Result<std::optional<BatchOutcome>> MemoryEngine::extend(const Batch& more,
 }
 
 Result<void> MemoryEngine::check_growth(const PrepareLimits& limits) {
-  if (!is_plain_ || !open_) return {};
+  if (!policy_.may_have_size_limit || !open_) return {};
   const std::uint64_t size = content_bytes(open_->content);
   const std::uint64_t growth = size - std::min(size, size_bytes());
   if (growth <= limits.growth_bytes || size <= content_bytes(before_open_)) return {};
@@ -480,7 +480,7 @@ Result<std::unique_ptr<ReplicatedEngine>> open_memory_engine(const EngineOptions
   const std::lock_guard lock(memory_disks().mutex);
   std::shared_ptr<MemoryDisk>& disk = memory_disks().by_uri[options.uri];
   if (!disk) disk = std::make_shared<MemoryDisk>();
-  return std::make_unique<MemoryEngine>(disk, options.is_plain);
+  return std::make_unique<MemoryEngine>(disk, options.policy);
 }
 
 }  // namespace quorate

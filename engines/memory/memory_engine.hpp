@@ -19,8 +19,8 @@ class MemoryEngine : public ReplicatedEngine {
  public:
   // Opens the content of the disk. Only one engine at a time may use a disk. Only a plain database
   // keeps to PrepareLimits::growth_bytes, because only it can have a size limit.
-  explicit MemoryEngine(std::shared_ptr<MemoryDisk> disk, bool is_plain = false)
-      : disk_(std::move(disk)), is_plain_(is_plain) {}
+  explicit MemoryEngine(std::shared_ptr<MemoryDisk> disk, DatabasePolicy policy = kMainPolicy)
+      : disk_(std::move(disk)), policy_(policy) {}
 
   std::string version() const override { return "1"; }
   Result<void> execute(const std::string& sql) override;
@@ -91,7 +91,7 @@ class MemoryEngine : public ReplicatedEngine {
                                      const PrepareLimits& limits, std::int64_t& last_insert_id);
 
   std::shared_ptr<MemoryDisk> disk_;
-  const bool is_plain_;
+  const DatabasePolicy policy_;
   ParsedStatementCache statements_;
   std::mt19937_64 random_;
   // The content before the open batch, and with it. Nullopt if no batch is open.

@@ -28,7 +28,7 @@ namespace quorate {
 SqliteEngine::SqliteEngine(const EngineOptions& options) : file_(std::make_shared<DatabaseFile>()) {
   file_->activity = options.activity ? options.activity : std::make_shared<DatabaseActivity>();
   file_->path = std::filesystem::absolute(options.uri);
-  file_->is_plain = options.is_plain;
+  file_->policy = options.policy;
   file_->vfs = CheckedVfs::of(file_->path, CheckedVfs::Check::ledger);
   if (!std::filesystem::exists(file_->path)) create_database(file_->path);
   open();
@@ -37,7 +37,7 @@ SqliteEngine::SqliteEngine(const EngineOptions& options) : file_(std::make_share
 SqliteEngine::~SqliteEngine() = default;
 
 void SqliteEngine::open() {
-  replica_ = open_replica(file_->path, file_->is_plain);
+  replica_ = open_replica(file_->path, file_->policy);
   copy_ = dynamic_cast<PageCopy*>(replica_.get());
   file_->committed = copy_ == nullptr ? nullptr : copy_->committed();
   file_->note_inode();
@@ -103,7 +103,7 @@ Result<void> SqliteEngine::write_meta(const ClusterMeta& meta) {
   drop_draft();
   if (replica_ || !is_open_) return change_copy([&] { return replica().write_meta(meta); });
   return guarded([&] {
-    Result<void> added = add_meta(file_->path, meta, file_->is_plain);
+    Result<void> added = add_meta(file_->path, meta, file_->policy);
     ++file_->generation;
     if (added) open();
     return added;
@@ -340,7 +340,7 @@ Result<void> SqliteEngine::accept(const std::filesystem::path& file) {
       SQLite::Database database = open_without_log(file);
       throw_if_failed(volume::check_volume_schema(database));
     }
-    return accept_database(file, file_->is_plain);
+    return accept_database(file, file_->policy);
   });
 }
 
@@ -371,11 +371,12 @@ Result<void> SqliteEngine::make_snapshot_of(const std::filesystem::path& file,
   };
   const auto with_restore_note = [&](const HistorySink& take) {
     history(take);
-    if (file_->is_plain) take(record_of_note(kRestoreNote, std::to_string(meta.applied.index)));
+    if (file_->policy.serves_applications)
+      take(record_of_note(kRestoreNote, std::to_string(meta.applied.index)));
   };
   return guarded([&]() -> Result<void> {
     if (format == ClusterFormat::pages) {
-      add_state_to_base(file, meta, all_outcomes, with_restore_note, file_->is_plain);
+      add_state_to_base(file, meta, all_outcomes, with_restore_note, file_->policy);
     } else if (auto marked = mark_as_row_snapshot(file, meta, outcomes); !marked) {
       return marked;
     }
@@ -395,7 +396,7 @@ Result<void> SqliteEngine::restore(const std::filesystem::path& source) {
   const std::filesystem::path adopted = with_suffix(link_target(file_->path), ".restore");
   Result<void> done = guarded([&] {
     const auto own = copy_ != nullptr ? meta_of(copy_->row()) : read_meta().value_or(std::nullopt);
-    return check_snapshot_as(source, adopted, own, file_->is_plain);
+    return check_snapshot_as(source, adopted, own, file_->policy);
   });
   if (done) done = guarded([&] { return replace_file(adopted); });
   // Keep the file after a failure for lack of space or because of the disk. A retry continues with
@@ -471,7 +472,7 @@ Result<std::unique_ptr<ReplicatedEngine>> open_sqlite_engine(const EngineOptions
          {link_target(options.uri), state_file_of(options.uri)}) {
       if (auto written = WriteAheadLog::rewrite_and_sync(file); !written) return fail(written);
     }
-    if (options.is_plain) {
+    if (!options.policy.has_own_table) {
       if (auto durable = finish_plain_creation(options.uri); !durable) return fail(durable);
     }
     return std::make_unique<SqliteEngine>(options);

@@ -12,6 +12,7 @@
 #include <stop_token>
 #include <string>
 
+#include "core/storage/database_policy.hpp"
 #include "core/telemetry/database_activity.hpp"
 #include "server/api/api_limits.hpp"
 #include "server/api/catalog_entry.hpp"
@@ -34,8 +35,7 @@ struct ServedDatabase {
   // How whole files of it are downloaded and restored.
   struct Files {
     std::string download_name;
-    // See EngineOptions::is_plain.
-    bool is_plain = true;
+    DatabasePolicy policy = kPlainPolicy;
     // The slots for such work that no other database can take.
     std::size_t own_slots = 0;
   };

@@ -44,7 +44,7 @@ ServedDatabases::ServedDatabases(RunningCluster& running, const ApiLimits& limit
       main_(make({.name = std::string(kMainName)}, {std::shared_ptr<void>(), &running.database()},
                  nullptr)),
       uncounted_main_(Handle(), main_.get()) {
-  main_->files = {.download_name = "quorate", .is_plain = false, .own_slots = 1};
+  main_->files = {.download_name = "quorate", .policy = kMainPolicy, .own_slots = 1};
   main_->deletion = std::stop_source(std::nostopstate);
   equip_(*main_);
   remove_exports(running.config().nodes.front());

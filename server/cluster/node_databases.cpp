@@ -56,16 +56,16 @@ class NodeDatabases final : public DatabaseStore {
 
   Result<OpenedDatabase> open(DatabaseId id) override {
     const fs::path path = database_path_of(node_, id);
-    const bool is_plain = path.parent_path() == directory_;
+    const bool is_in_directory = path.parent_path() == directory_;
     // A directory that exists may be left by a process that ended before it was durable.
-    if (is_plain && (!has_durable_directory_ || !is_present(directory_))) {
+    if (is_in_directory && (!has_durable_directory_ || !is_present(directory_))) {
       if (auto created = create_durable_directory(directory_); !created) return fail(created);
       has_durable_directory_ = true;
     }
     auto engine =
         open_engine(engine_, {.uri = path,
                               .activity = node_.activity_of ? node_.activity_of(id) : nullptr,
-                              .is_plain = is_plain});
+                              .policy = is_in_directory ? kPlainPolicy : kMainPolicy});
     if (!engine) return fail(engine);
     // For an engine without files, an empty one shows list() that the database exists.
     if (!is_present(path) && !File(path, O_CREAT | O_WRONLY).is_open())

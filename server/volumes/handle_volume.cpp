@@ -10,7 +10,7 @@ namespace {
 
 Result<volume::VolumeAccess> volume_access_for(const ServedDatabase& served,
                                                const HttpRequest& request) {
-  if (!served.files.is_plain)
+  if (!served.files.policy.serves_applications)
     return fail(volume::not_a_volume("The database main is not a volume. Choose another name."));
   const Result<Deadline> deadline =
       deadline_of_binary(served, request, served.limits.core.max_timeout);

@@ -67,7 +67,8 @@ std::vector<std::string> test_engine_names() {
 Result<std::unique_ptr<ReplicatedEngine>> open_test_engine(const std::string& name,
                                                            const std::filesystem::path& file) {
   const bool is_plain = name == kPlainSqlite;
-  return open_engine(is_plain ? "sqlite" : name, {.uri = file.string(), .is_plain = is_plain});
+  return open_engine(is_plain ? "sqlite" : name,
+                     {.uri = file.string(), .policy = is_plain ? kPlainPolicy : kMainPolicy});
 }
 
 std::string either_sqlite() {

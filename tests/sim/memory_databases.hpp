@@ -88,7 +88,7 @@ class MemoryDatabaseStore : public DatabaseStore {
  protected:
   virtual std::unique_ptr<ReplicatedEngine> open_engine(
       DatabaseId, const std::shared_ptr<MemoryDisk>& content) {
-    return std::make_unique<MemoryEngine>(content, true);
+    return std::make_unique<MemoryEngine>(content, kPlainPolicy);
   }
 
  private:

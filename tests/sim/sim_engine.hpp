@@ -42,7 +42,7 @@ class SimEngine final : public MemoryEngine, public GroupCommitter {
             std::function<void(std::string_view)> before_apply,
             std::function<std::string(std::uint64_t, std::size_t)> guess,
             std::function<void(const Transaction&)> on_run)
-      : MemoryEngine(content, is_plain),
+      : MemoryEngine(content, is_plain ? kPlainPolicy : kMainPolicy),
         content_(std::move(content)),
         disk_(disk),
         counts_(counts),

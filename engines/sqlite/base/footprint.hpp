@@ -8,6 +8,8 @@
 #include <cstdint>
 #include <string>
 
+#include "core/storage/database_policy.hpp"
+
 namespace quorate {
 
 struct WalFootprint {
@@ -31,17 +33,17 @@ struct Footprint {
   std::size_t kept_bytes = 2UL * 1024 * 1024;
 };
 
-inline const Footprint& footprint_of(bool is_plain) {
+inline const Footprint& footprint_of(const DatabasePolicy& policy) {
   constexpr WalFootprint kSmallWal{
       .growth_bytes = 4'096, .least_limit_pages = 4'000, .paced_from_bytes = 16UL * 1024 * 1024};
-  static constexpr Footprint kMain;
-  static constexpr Footprint kPlain{.wal = kSmallWal,
-                                    .state_wal = kSmallWal,
-                                    .draft_cache_kib = 768,
-                                    .reader_cache_kib = 1'024,
-                                    .copy_cache_kib = 128,
-                                    .kept_bytes = 256UL * 1024};
-  return is_plain ? kPlain : kMain;
+  static constexpr Footprint kAlone;
+  static constexpr Footprint kShared{.wal = kSmallWal,
+                                     .state_wal = kSmallWal,
+                                     .draft_cache_kib = 768,
+                                     .reader_cache_kib = 1'024,
+                                     .copy_cache_kib = 128,
+                                     .kept_bytes = 256UL * 1024};
+  return policy.is_one_of_many ? kShared : kAlone;
 }
 
 // Limits the pages that a connection keeps between transactions; 0 leaves its limit as it is. A

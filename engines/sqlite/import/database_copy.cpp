@@ -71,11 +71,12 @@ Result<Position> copy_database(const fs::path& source, const fs::path& target,
 }
 
 Result<void> check_snapshot_as(const fs::path& source, const fs::path& target,
-                               const std::optional<ClusterMeta>& own, bool is_plain) {
+                               const std::optional<ClusterMeta>& own,
+                               const DatabasePolicy& policy) {
   link_or_copy(source, target);
   if (has_state(target)) {
-    adopt_snapshot(target, own, is_plain);
-  } else if (is_plain) {
+    adopt_snapshot(target, own, policy);
+  } else if (!policy.has_own_table) {
     throw_damage("it is not a snapshot");
   } else if (auto adopted = adopt_row_snapshot(target, own); !adopted) {
     return adopted;

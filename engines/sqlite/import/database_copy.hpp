@@ -6,6 +6,7 @@
 #include <functional>
 #include <optional>
 
+#include "core/storage/database_policy.hpp"
 #include "core/storage/replicated_engine.hpp"
 
 namespace quorate {
@@ -23,7 +24,7 @@ Result<Position> copy_database(const std::filesystem::path& source,
 // interruption at any point. Errors: corrupt (also for the other kind of database), io_error.
 Result<void> check_snapshot_as(const std::filesystem::path& source,
                                const std::filesystem::path& target,
-                               const std::optional<ClusterMeta>& own, bool is_plain);
+                               const std::optional<ClusterMeta>& own, const DatabasePolicy& policy);
 
 // Removes everything that belongs to Quorate from a database, which nothing else may be using.
 // Errors: corrupt.

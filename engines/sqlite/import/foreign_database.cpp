@@ -127,20 +127,20 @@ Result<void> take_in_journal(const std::filesystem::path& file) {
   return fail(done.error().code, "SQLite cannot read the file: " + done.error().message);
 }
 
-Result<void> accept_database(const std::filesystem::path& file, bool is_plain) {
+Result<void> accept_database(const std::filesystem::path& file, const DatabasePolicy& policy) {
   if (auto whole = check_whole_file(file); !whole) return whole;
-  // No mount shows `main`.
-  if (auto readable = is_plain ? check_no_cksumvfs(file) : Result<void>(); !readable)
+  if (auto readable = policy.serves_applications ? check_no_cksumvfs(file) : Result<void>();
+      !readable)
     return readable;
-  if (is_plain && is_applications(file)) return accept_applications(file);
+  if (policy.serves_applications && is_applications(file)) return accept_applications(file);
   if (auto converted = convert_to_utf8(file); !converted) return converted;
   if (auto passed = guarded([&file] { return check_foreign(file); }); !passed)
-    return is_plain ? fail(with_mount_advice(passed.error())) : passed;
+    return policy.serves_applications ? fail(with_mount_advice(passed.error())) : passed;
   Connection connection(file, Connection::Access::apply);
   SQLite::Database& database = connection.database();
-  is_plain ? drop_own_tables(database) : create_own_table(database);
+  policy.has_own_table ? create_own_table(database) : drop_own_tables(database);
   // Writing page 1 records that this version of SQLite has checked the indexes.
-  if (is_plain) rewrite_first_page(database);
+  if (!policy.has_own_table) rewrite_first_page(database);
   // Each node would have to copy a base that is longer than its pages.
   return WriteAheadLog(database, {.growth_bytes = 0}).empty();
 }

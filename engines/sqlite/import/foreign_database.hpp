@@ -4,6 +4,7 @@
 
 #include <filesystem>
 
+#include "core/storage/database_policy.hpp"
 #include "core/util/error.hpp"
 
 namespace quorate {
@@ -14,7 +15,7 @@ Result<void> check_foreign(const std::filesystem::path& file);
 
 // Implements EngineFiles::accept(). Nothing else may be using the file. Throws
 // SQLite::Exception and std::filesystem::filesystem_error.
-Result<void> accept_database(const std::filesystem::path& file, bool is_plain);
+Result<void> accept_database(const std::filesystem::path& file, const DatabasePolicy& policy);
 
 // Lets SQLite recover the file from the WAL or the hot journal beside it, which are gone
 // afterwards. Does not throw.

@@ -48,15 +48,17 @@ std::unique_ptr<SqliteCopy> open_by_format(const fs::path& file) {
 
 }  // namespace
 
-std::unique_ptr<SqliteCopy> open_replica(const fs::path& file, bool is_plain) {
+std::unique_ptr<SqliteCopy> open_replica(const fs::path& file, const DatabasePolicy& policy) {
   if (has_state(file)) unpack_snapshot(file);
   try {
-    return is_plain ? open_plain_database(file) : open_by_format(file);
+    return policy.has_own_table ? open_by_format(file) : open_plain_database(file);
   } catch (const SQLite::Exception& failure) {
     // SQLite has no such name, or takes a header that it does not know for a later version's.
     const int code = failure.getErrorCode() & 0xff;
     const bool may_be_damage = code == SQLITE_READONLY || !is_disk_failure(code);
-    if (code == SQLITE_CORRUPT || !may_be_damage || !(is_plain || belongs_to_state(file))) throw;
+    if (code == SQLITE_CORRUPT || !may_be_damage ||
+        (policy.has_own_table && !belongs_to_state(file)))
+      throw;
     throw_damage(failure.what());
   }
 }
@@ -68,8 +70,8 @@ bool is_blank_database(const fs::path& file) {
          database.execAndGet("PRAGMA application_id").getInt() == 0;
 }
 
-Result<void> add_meta(const fs::path& file, const ClusterMeta& meta, bool is_plain) {
-  if (is_plain) {
+Result<void> add_meta(const fs::path& file, const ClusterMeta& meta, const DatabasePolicy& policy) {
+  if (!policy.has_own_table) {
     if (system_disk().size_of(file) == 0 || is_blank_database(file))
       return create_plain_database(file, meta);
     return fail(ErrorCode::corrupt,

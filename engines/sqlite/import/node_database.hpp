@@ -6,19 +6,22 @@
 #include <filesystem>
 #include <memory>
 
+#include "core/storage/database_policy.hpp"
 #include "engines/sqlite/pages/replica.hpp"
 
 namespace quorate {
 
 // Returns null if the database has never belonged to a cluster. That one, a damaged one and one of
 // a later release are left as they are.
-std::unique_ptr<SqliteCopy> open_replica(const std::filesystem::path& file, bool is_plain);
+std::unique_ptr<SqliteCopy> open_replica(const std::filesystem::path& file,
+                                         const DatabasePolicy& policy);
 
 // Whether nothing in the database belongs to the user.
 bool is_blank_database(const std::filesystem::path& file);
 
 // Gives a database that has never belonged to a cluster its meta, durably. At index 0, an empty one
 // gets the same pages on every node. A plain one must be empty, and gets them at any index.
-Result<void> add_meta(const std::filesystem::path& file, const ClusterMeta& meta, bool is_plain);
+Result<void> add_meta(const std::filesystem::path& file, const ClusterMeta& meta,
+                      const DatabasePolicy& policy);
 
 }  // namespace quorate

@@ -222,9 +222,10 @@ void cut_off(const fs::path& file, std::uint64_t size) {
   if (error) throw SQLite::Exception(error.message(), SQLITE_IOERR_TRUNCATE);
 }
 
-void check_kind(PageNumber own_page, bool is_plain) {
-  if (is_plain && own_page != 0) throw_damage("it has _cluster_meta, which only main may have");
-  if (!is_plain && own_page == 0) throw_damage("it has no _cluster_meta");
+void check_kind(PageNumber own_page, const DatabasePolicy& policy) {
+  if (!policy.has_own_table && own_page != 0)
+    throw_damage("it has _cluster_meta, which only main may have");
+  if (policy.has_own_table && own_page == 0) throw_damage("it has no _cluster_meta");
 }
 
 OwnRow row_of(const Head& head) {
@@ -241,7 +242,7 @@ OwnRow row_of(const Head& head) {
 void write_adopted_row(const fs::path& file, Input& input, const PageLayout& layout,
                        const OwnRow& row) {
   const std::unique_ptr<DiskFile> output = open_file(file, Disk::Access::write);
-  if (!layout.is_plain()) {
+  if (layout.policy().has_own_table) {
     return throw_if_failed(output->write(std::uint64_t{layout.own_page - 1} * layout.page_bytes,
                                          own_page_with(row, layout)));
   }
@@ -324,13 +325,13 @@ void pass_snapshot(PinnedCopy& copy, const SnapshotSink& take) {
 
 void add_state_to_base(const fs::path& file, const ClusterMeta& meta,
                        const std::function<void(const OutcomeSink&)>& outcomes,
-                       const HistorySource& history, bool is_plain) {
+                       const HistorySource& history, const DatabasePolicy& policy) {
   Head head{.meta = meta};
   {
     SQLite::Database base = open_leniently(file);
     head.own_page = find_own_page(base);
   }
-  check_kind(head.own_page, is_plain);
+  check_kind(head.own_page, policy);
   Input input(file);
   const PageLayout layout = input.layout(head.own_page);
   head.pages_digest = input.checksums(layout).digest();
@@ -339,10 +340,11 @@ void add_state_to_base(const fs::path& file, const ClusterMeta& meta,
   Output(file, layout.file_bytes()).append_state(head, outcomes, history);
 }
 
-void adopt_snapshot(const fs::path& file, const std::optional<ClusterMeta>& own, bool is_plain) {
+void adopt_snapshot(const fs::path& file, const std::optional<ClusterMeta>& own,
+                    const DatabasePolicy& policy) {
   Input input(file);
   const Head head = input.read_head();
-  check_kind(head.own_page, is_plain);
+  check_kind(head.own_page, policy);
   input.read_state([](const StoredOutcome&) {}, [](std::string_view) {});
   const PageLayout layout = input.layout(head.own_page);
   if (input.checksums(layout).digest() != head.pages_digest)
@@ -365,7 +367,7 @@ void unpack_snapshot(const fs::path& file) {
   const PageLayout layout = input.layout(head.own_page);
   throw_if_failed(StateDatabase::create(state_file_of(file), row->state_id, row->format));
   {
-    CopyState state(state_file_of(file), footprint_of(layout.is_plain()));
+    CopyState state(state_file_of(file), footprint_of(layout.policy()));
     StateDatabase& database = state.database();
     state.write_history([&](HistoryKeeper& history) {
       input.read_state([&database](const StoredOutcome& outcome) { database.store(outcome); },

@@ -9,6 +9,7 @@
 #include <functional>
 #include <optional>
 
+#include "core/storage/database_policy.hpp"
 #include "engines/sqlite/pages/history_store.hpp"
 #include "engines/sqlite/pages/pinned_copy.hpp"
 
@@ -33,12 +34,12 @@ void pass_snapshot(PinnedCopy& copy, const SnapshotSink& take);
 // of them to its argument. The base must have been accepted for this kind of database.
 void add_state_to_base(const std::filesystem::path& file, const ClusterMeta& meta,
                        const std::function<void(const OutcomeSink&)>& outcomes,
-                       const HistorySource& history, bool is_plain);
+                       const HistorySource& history, const DatabasePolicy& policy);
 
 // Checks all of the snapshot, and writes the node's own row into it, with the node_id and role of
 // `own` if there is one. Can be repeated.
 void adopt_snapshot(const std::filesystem::path& file, const std::optional<ClusterMeta>& own,
-                    bool is_plain);
+                    const DatabasePolicy& policy);
 
 // Turns an adopted snapshot into a database and its state database, durably. Can be repeated for as
 // long as has_state() is true.

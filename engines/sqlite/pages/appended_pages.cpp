@@ -63,7 +63,7 @@ AppendedPages::~AppendedPages() {
     int step_bytes = 0;
     file_->pMethods->xFileControl(file_, SQLITE_FCNTL_CHUNK_SIZE, &step_bytes);
     file_->pMethods->xTruncate(file_, former_bytes_);
-    step_bytes = footprint_of(before_.is_plain()).wal.growth_bytes;
+    step_bytes = footprint_of(before_.policy()).wal.growth_bytes;
     file_->pMethods->xFileControl(file_, SQLITE_FCNTL_CHUNK_SIZE, &step_bytes);
   }
   if (has_lock_) change_checkpoint_lock(file_, SQLITE_SHM_UNLOCK);

@@ -39,7 +39,7 @@ CopyProgress progress_after(const CopyProgress& before, Position position,
 std::optional<GroupCommitter::BatchSize> size_of_groupable(std::string_view changes,
                                                            const PageLayout& layout,
                                                            std::uint32_t sqlite_version) {
-  if (!layout.is_plain() || !are_uncompressed_changes(changes)) return std::nullopt;
+  if (layout.policy().has_own_table || !are_uncompressed_changes(changes)) return std::nullopt;
   PageChangesReader change(changes);
   const ChangesHead& head = change.head();
   if (!head.is_last || !change.history().empty() || head.sqlite_version != sqlite_version)

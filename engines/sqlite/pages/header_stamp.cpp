@@ -24,7 +24,7 @@ std::uint32_t checksum_of_header_stamp(std::string_view page) {
 
 std::uint64_t new_state_id(const PageLayout& layout) {
   const std::uint64_t number = random_number();
-  return layout.is_plain() ? static_cast<std::uint32_t>(number) : number;
+  return layout.policy().has_own_table ? number : static_cast<std::uint32_t>(number);
 }
 
 void put_header_stamp(std::string& first_page, const OwnRow& row) {

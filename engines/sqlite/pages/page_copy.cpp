@@ -33,7 +33,7 @@ PageCopy::PageCopy(const std::filesystem::path& file, OwnRow row, PageNumber own
     : committed_(std::make_shared<CommittedCopy>(file)),
       readers_(CheckedVfs::of(file, CheckedVfs::Check::ledger)),
       file_(file, PageFile::Access::write),
-      log_(file_.database(), footprint_of(own_page == 0).wal),
+      log_(file_.database(), footprint_of(PageLayout{.own_page = own_page}.policy()).wal),
       watch_(file_.database(), log_),
       pages_(*committed_, file_, readers_->ledger()),
       progress_(row.progress),
@@ -44,7 +44,7 @@ PageCopy::PageCopy(const std::filesystem::path& file, OwnRow row, PageNumber own
   log_.take_restart();
   watch_.check_file_is_current(log_base_);
   // Only a file that was another program's can have free pages which were never written.
-  if (layout().is_plain() || log_base_ != 0) watch_.check_has_all_pages(layout());
+  if (!layout().policy().has_own_table || log_base_ != 0) watch_.check_has_all_pages(layout());
   const OwnRow in_file = this->row();
   try {
     open_state();
@@ -82,7 +82,7 @@ void PageCopy::open_state() {
   }
   const Checkpoint checkpoint = state_->database().checkpoint();
   checkpoint_index_ = checkpoint.progress.applied.index;
-  if (layout().is_plain()) committed_->row = with_header_stamp(checkpoint.row, row());
+  if (!layout().policy().has_own_table) committed_->row = with_header_stamp(checkpoint.row, row());
   // Read in any case, so that damage in the members or users is found here.
   const bool lacks_accounts = read_meta().accounts.empty();
   if (row().has_accounts && state_->applied_index() >= row().progress.applied.index &&
@@ -118,8 +118,8 @@ PageCopy::~PageCopy() {
 
 // Only the state of a plain database says whose it is.
 Result<void> PageCopy::check_row_is_known() {
-  return layout().is_plain() && row().cluster_id.empty() && !state_ ? check_trusted()
-                                                                    : Result<void>();
+  return !layout().policy().has_own_table && row().cluster_id.empty() && !state_ ? check_trusted()
+                                                                                 : Result<void>();
 }
 
 ClusterMeta PageCopy::read_meta() {
@@ -190,7 +190,7 @@ void PageCopy::tell_of_restore(const CopyProgress& last) {
 // A plain database gets no entry when a term begins, and its next one need not have the next index.
 // Clients may have any index between the two, so that entry tells of the restore again.
 bool PageCopy::has_untold_restore() {
-  return layout().is_plain() && history().newest() > progress_.applied.index;
+  return layout().policy().skips_entries && history().newest() > progress_.applied.index;
 }
 
 // Declares the state and the checksums to be as of this row, and writes it. The state comes first,
@@ -268,7 +268,7 @@ Result<void> PageCopy::apply(std::string_view changes) {
   if (changes.empty()) return {};
   if (auto begun = begin_writing(); !begun) return begun;
   PageChangesReader change(changes);
-  if ((change.head().own_page == 0) != layout().is_plain())
+  if ((change.head().own_page != 0) != layout().policy().has_own_table)
     throw_damage("a log entry has changes for another kind of database");
   const bool is_known = file_is_ahead() && has_checksums_of_file();
   if (!is_known && change.head().digest_before != checksums().digest())
@@ -305,7 +305,7 @@ Result<void> PageCopy::commit_held(const CopyProgress& next, const MetaChange& c
     if (!was_ahead) {
       if (auto done = commit_file(next, change); !done) return done;
     }
-    if (was_ahead && layout().is_plain()) catch_up_row(next);
+    if (was_ahead && !layout().policy().has_own_table) catch_up_row(next);
     committed_->is_level = false;
     if (!was_ahead || !has_checksums_of_file()) pages_.commit_checksums(passed_digests);
     const std::unique_ptr<HeldHistory> history = pages_.take_history();

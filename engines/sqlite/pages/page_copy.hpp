@@ -71,7 +71,7 @@ class PageCopy final : public SqliteCopy {
   const OwnRow& row() const { return committed_->row; }
   const PageLayout& layout() const { return committed_->layout; }
   const Checksums& checksums() const { return committed_->checksums; }
-  const Footprint& footprint() const { return footprint_of(layout().is_plain()); }
+  const Footprint& footprint() const { return footprint_of(layout().policy()); }
   // Precondition: check_level() has succeeded. Valid until the next write.
   HistoryKeeper& history() { return state_->history(); }
   // Whether the history must have an entry soon, even one without changes. Precondition: as above.

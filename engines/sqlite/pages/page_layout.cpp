@@ -44,7 +44,7 @@ std::string empty_leaf(const PageLayout& layout) {
 
 void make_common(const PageLayout& layout, PageNumber page, std::string& bytes) {
   if (page == 1) clear_local_fields(bytes);
-  if (page == 1 && layout.is_plain())
+  if (page == 1 && !layout.policy().has_own_table)
     bytes.replace(kHeaderStampField, kHeaderStampBytes, kHeaderStampBytes, '\0');
   if (page == layout.own_page) bytes = empty_leaf(layout);
 }

@@ -8,6 +8,8 @@
 #include <string>
 #include <string_view>
 
+#include "core/storage/database_policy.hpp"
+
 namespace quorate {
 
 // The first page is 1.
@@ -21,9 +23,9 @@ struct PageLayout {
   // The only page of _cluster_meta. VACUUM may move it. 0 in a plain database.
   PageNumber own_page = 0;
 
-  bool is_plain() const { return own_page == 0; }
+  const DatabasePolicy& policy() const { return own_page == 0 ? kPlainPolicy : kMainPolicy; }
   // The page that each entry changes, to say how far the file has come.
-  PageNumber row_page() const { return is_plain() ? 1 : own_page; }
+  PageNumber row_page() const { return own_page == 0 ? 1 : own_page; }
   // The page at 1 GiB is for locks. It reads as zeros and cannot be written.
   PageNumber lock_page() const { return (1U << 30) / page_bytes + 1; }
   std::uint64_t file_bytes() const { return std::uint64_t{pages} * page_bytes; }

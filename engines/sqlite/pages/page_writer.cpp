@@ -62,7 +62,7 @@ void PageWriter::check_whole(const Held& held) const {
 }
 
 std::string PageWriter::page_with(const OwnRow& row, const PageLayout& layout) {
-  if (!layout.is_plain()) return own_page_with(row, layout);
+  if (layout.policy().has_own_table) return own_page_with(row, layout);
   std::string page = held_ ? held_->first_page : std::string();
   if (page.empty()) {
     file_.read(1, page);
@@ -75,7 +75,7 @@ std::string PageWriter::page_with(const OwnRow& row, const PageLayout& layout) {
 
 void PageWriter::write_with_row(const PageLayout& after, const std::string& row_page) {
   const auto truncate_to = after.pages < layout().pages ? std::optional(after.pages) : std::nullopt;
-  if (after.is_plain()) return file_.write_first_page(row_page, truncate_to);
+  if (!after.policy().has_own_table) return file_.write_first_page(row_page, truncate_to);
   const PageNumber former = layout().own_page;
   if (former != after.own_page && former <= after.pages && !held_->has_former_own_page)
     file_.write(former, empty_leaf(after));

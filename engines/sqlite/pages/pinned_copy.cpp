@@ -22,7 +22,7 @@ PinnedCopy::PinnedCopy(CommittedCopy& copy)
 }
 
 bool PinnedCopy::has_row(const std::string& page) const {
-  if (!layout_.is_plain()) return page == own_page_with(row_, layout_);
+  if (layout_.policy().has_own_table) return page == own_page_with(row_, layout_);
   std::string stamped = page;
   put_header_stamp(stamped, row_);
   return page == stamped;

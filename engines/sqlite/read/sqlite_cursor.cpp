@@ -34,7 +34,7 @@ Result<void> SqliteCursor::begin() {
   database.exec("BEGIN");
   // This is the transaction's first read, which determines what it sees.
   head_.index = load_position(database).index;
-  if (file_->is_plain) head_.index = CheckedVfs::stamped_index(connection_.handle());
+  if (!file_->policy.has_own_table) head_.index = CheckedVfs::stamped_index(connection_.handle());
   Result<CompiledStatement> compiled = CompiledStatement::compile(connection_, query_.sql);
   if (!compiled) return fail(compiled);
   if (!compiled->only_reads()) {

@@ -85,9 +85,9 @@ struct SqliteReader::Session {
   Session(const DatabaseFile& file, Connection::Access access)
       : connection(file.path, access, file.vfs->name()),
         version(connection.handle(), "PRAGMA schema_version"),
-        is_plain(file.is_plain) {
+        has_own_table(file.policy.has_own_table) {
     file.check_inode();
-    limit_cache(connection.database(), footprint_of(is_plain).reader_cache_kib);
+    limit_cache(connection.database(), footprint_of(file.policy).reader_cache_kib);
     connection.report_to(*file.activity);
     install_repeatable_functions(connection.handle());
   }
@@ -111,7 +111,7 @@ struct SqliteReader::Session {
   }
 
   Position read_position() {
-    if (is_plain) return read_stamp();
+    if (!has_own_table) return read_stamp();
     if (!meta) {
       if (!connection.database().tableExists("_cluster_meta")) return {};
       meta.emplace(connection.handle(),
@@ -145,7 +145,7 @@ struct SqliteReader::Session {
 
   Connection connection;
   RawStatement version;
-  const bool is_plain;
+  const bool has_own_table;
   std::optional<RawStatement> meta;
   // How often the connection had found the database changed by another one when it last read the
   // position, and the position.
@@ -424,7 +424,7 @@ Result<QueryResult> SqliteReader::read_pages(const Query& query) {
     close_if_restored();
     if (!pages_) {
       std::shared_ptr<CommittedCopy> copy = file_->committed;
-      if (!file_->is_plain || !copy)
+      if (!file_->policy.serves_applications || !copy)
         return fail(ErrorCode::not_supported, "This database cannot be mounted.");
       pages_ = std::make_unique<PageReader>(std::move(copy));
     }
@@ -468,7 +468,7 @@ Result<Position> SqliteReader::pin() {
     // sees.
     reading.connection.database().tableExists("_cluster_meta");
     Position position = reading.position();
-    if (file_->is_plain) position.term = file_->terms.term_of(position.index);
+    if (!file_->policy.has_own_table) position.term = file_->terms.term_of(position.index);
     return position;
   });
 }

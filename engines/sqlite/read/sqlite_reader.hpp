@@ -24,8 +24,7 @@ struct CommittedCopy;
 // The database file, as shared by the engine and its readers.
 struct DatabaseFile {
   std::filesystem::path path;
-  // See EngineOptions::is_plain.
-  bool is_plain = false;
+  DatabasePolicy policy = kMainPolicy;
   RecentTerms terms;
   // Readers open the file through this.
   std::shared_ptr<CheckedVfs> vfs;

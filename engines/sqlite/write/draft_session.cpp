@@ -64,7 +64,7 @@ bool DraftSession::roll_back() noexcept {
 }
 
 PageNumber DraftSession::find_own_page() {
-  if (draft_.layout().is_plain()) return 0;
+  if (!draft_.layout().policy().has_own_table) return 0;
   const Result<PageNumber> page =
       guarded([this]() -> Result<PageNumber> { return quorate::find_own_page(database()); });
   if (failure()) throw ThrownError(*failure());
@@ -94,7 +94,7 @@ void DraftSession::limit_growth(std::uint64_t bytes) {
   const std::int64_t left = most_pages_ - pages;
   const auto allowed = static_cast<std::int64_t>(
       std::min<std::uint64_t>(bytes / draft_.layout().page_bytes, kMostPages));
-  if (draft_.layout().is_plain())
+  if (draft_.layout().policy().may_have_size_limit)
     return set_most_pages(std::max(pages, draft_.copy().layout().pages + allowed));
   if (bytes != kAnyGrowth && left >= allowed / 2 && left <= allowed + allowed / 4) return;
   set_most_pages(pages + allowed);

@@ -31,7 +31,7 @@ std::unexpected<Error> only_for_volume_owner() {
 
 MountWrites::MountWrites(PageCopy& copy, Draft& draft, BatchHistory& history)
     : draft_(draft), history_(history) {
-  if (!copy.layout().is_plain()) return;
+  if (!copy.layout().policy().serves_applications) return;
   epoch_ = stored_epoch(copy.history().store(), copy.row().cluster_id);
   owner_ = stored_owner(copy.history().store());
   may_be_volume_ = true;
@@ -47,7 +47,7 @@ bool MountWrites::is_volume() {
 
 Result<void> MountWrites::admit(const Transaction& transaction) {
   if (first_command<volume::VolumeStep>(transaction) != nullptr) {
-    may_be_volume_ = draft_.layout().is_plain();
+    may_be_volume_ = draft_.layout().policy().serves_applications;
     if (may_be_volume_ && (owner_.mount == 0 || is_volume())) return {};
     return fail(volume::not_a_volume("The database is not a volume, and is in use."));
   }
@@ -64,7 +64,7 @@ Result<void> MountWrites::admit(const Transaction& transaction) {
 
 Result<TransactionResult> MountWrites::run(const Transaction& command,
                                            const PrepareLimits& limits) {
-  if (!draft_.layout().is_plain())
+  if (!draft_.layout().policy().serves_applications)
     return fail(ErrorCode::not_supported, "The database main cannot be mounted.");
   if (command.rights)
     return fail(ErrorCode::not_permitted, "Only an admin of the database may write its pages.");

@@ -85,7 +85,7 @@ void Writer::begin(const PrepareLimits& limits) {
 void Writer::begin_session(const PrepareLimits& limits) {
   if (!session_) session_ = std::make_unique<DraftSession>(draft_, copy_, history_, activity_);
   const bool is_at_size_limit =
-      draft_.layout().is_plain() && limits.write_bytes >= kAmpleWriteBytes;
+      draft_.layout().policy().may_have_size_limit && limits.write_bytes >= kAmpleWriteBytes;
   if (limits.growth_bytes == 0 && !is_at_size_limit) session_->save_space();
   session_->begin();
   if (draft_.sqlite_version() == kApplicationsSqlite) {

@@ -120,7 +120,7 @@ HandlerResult post_restore(const ServedDatabase& served, const HttpRequest& requ
   if (!turn.is_acquired())
     co_return fail(ErrorCode::overloaded, "A restore is already in progress.");
   Result<PendingBase> base = PendingBase::for_restore(served.process, request,
-                                                      {.is_plain = served.files.is_plain,
+                                                      {.policy = served.files.policy,
                                                        .own_slots = served.files.own_slots,
                                                        .max_bytes = info->max_bytes});
   if (!base) co_return fail(base);

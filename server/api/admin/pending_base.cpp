@@ -139,7 +139,7 @@ awaitable<Result<void>> PendingBase::make(Writer write) {
     worker_ = std::jthread([this, &write, done = std::move(done)]() mutable {
       Result<void> made = write ? write(file_->vacate()) : Result<void>();
       source_bytes_ = file_->size();
-      if (made) made = file_->make_base(target_.is_plain);
+      if (made) made = file_->make_base(target_.policy);
       done(std::move(made));
     });
   };

@@ -9,6 +9,7 @@
 #include <memory>
 #include <thread>
 
+#include "core/storage/database_policy.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/server_process.hpp"
 #include "server/backup/restoring/restore_upload.hpp"
@@ -20,7 +21,7 @@ class PendingBase {
   // The database that the base is for.
   struct Target {
     // See ServedDatabase::Files for these two.
-    bool is_plain = true;
+    DatabasePolicy policy = kPlainPolicy;
     std::size_t own_slots = 0;
     // 0: no limit.
     std::uint64_t max_bytes = 0;

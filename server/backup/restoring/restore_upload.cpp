@@ -80,9 +80,9 @@ bool RestoreUpload::is_volume() const {
 
 // An engine of its own does the work, because a witness has none, and a node may be reopened
 // meanwhile.
-Result<void> RestoreUpload::make_base(bool is_plain) {
+Result<void> RestoreUpload::make_base(const DatabasePolicy& policy) {
   file_.reset();
-  auto engine = open_engine(engine_name_, {.uri = directory_ / "engine", .is_plain = is_plain});
+  auto engine = open_engine(engine_name_, {.uri = directory_ / "engine", .policy = policy});
   if (!engine) return fail(engine);
   if (auto accepted = (*engine)->accept(path()); !accepted) {
     const Error& why = accepted.error();

@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 
+#include "core/storage/database_policy.hpp"
 #include "core/storage/disk.hpp"
 #include "server/backup/restoring/upload_place.hpp"
 
@@ -40,9 +41,9 @@ class RestoreUpload {
   // Whether the file, or as much as has arrived, has a volume's mark.
   bool is_volume() const;
 
-  // Turns the file into a base, see EngineFiles::accept() and EngineOptions::is_plain. Slow.
+  // Turns the file into a base, see EngineFiles::accept() and EngineOptions::policy. Slow.
   // Errors: malformed_request (the file cannot be used), io_error, disk_full.
-  Result<void> make_base(bool is_plain);
+  Result<void> make_base(const DatabasePolicy& policy);
   // Returns up to `max_bytes` of the base; none at its end.
   Result<std::string> read(std::uint64_t offset, std::size_t max_bytes) const;
 

@@ -232,8 +232,9 @@ TEST_CASE("plain: a size limit holds exactly with batches in flight, and rows ca
   for (const std::string name : {kPlainSqlite, "memory"}) {
     CAPTURE(name);
     const TemporaryDirectory directory;
-    const auto engine = expect_value(open_engine(
-        name == "memory" ? name : "sqlite", {.uri = directory.path() / "db", .is_plain = true}));
+    const auto engine =
+        expect_value(open_engine(name == "memory" ? name : "sqlite",
+                                 {.uri = directory.path() / "db", .policy = kPlainPolicy}));
     expect_ok(engine->write_meta(test_meta("n1")));
     expect_ok(engine->execute("CREATE TABLE t (a TEXT)"));
     constexpr std::uint64_t kLimit = 20UL * 4'096;

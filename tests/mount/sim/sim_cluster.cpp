@@ -332,7 +332,7 @@ void SimCluster::back_up(const std::filesystem::path& file) {
 }
 
 void SimCluster::restore(const std::filesystem::path& file) {
-  open_engine("sqlite", {.uri = directory_ / "importer", .is_plain = true})
+  open_engine("sqlite", {.uri = directory_ / "importer", .policy = kPlainPolicy})
       .value()
       ->accept(file)
       .value();
