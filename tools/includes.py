@@ -34,6 +34,8 @@ CLOSED_ROOMS = {
     "clients/mount/": ("clients/volume/",),
     **{room: VOLUME_ROOMS[:position] for position, room in enumerate(VOLUME_ROOMS)},
 }
+# Rooms, each with all that it may include.
+BASE_ROOMS = {"engines/sqlite/format/": ("engines/sqlite/format/", "core/util/")}
 INCLUDE = re.compile(r'^[ \t]*#[ \t]*include[ \t]*[<"]([^">\n]+)[">]', re.MULTILINE)
 
 
@@ -73,6 +75,11 @@ def check_rooms(includes: list[Include]) -> Iterator[str]:
             for other in others:
                 if str(include.file).startswith(room) and str(include.header).startswith(other):
                     yield f"{include}: {room} must not include {other}"
+    for room, allowed in BASE_ROOMS.items():
+        for include in includes:
+            is_ours = include.header.parts[0] in LAYERS
+            if is_ours and str(include.file).startswith(room) and not str(include.header).startswith(allowed):
+                yield f"{include}: {room} may include only {' and '.join(allowed)}"
 
 
 def check_cycles(includes: list[Include]) -> Iterator[str]:

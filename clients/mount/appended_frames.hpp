@@ -21,10 +21,10 @@ namespace quorate::mount {
 
 class AppendedFrames {
  public:
-  explicit AppendedFrames(WalLayout layout) : layout_(layout) {}
+  explicit AppendedFrames(format::WalLayout layout) : layout_(layout) {}
 
   // Must be called for each write, once the file has it.
-  void note(const WalWrite& write);
+  void note(const format::WalWrite& write);
   // Whether only a part of the WAL's header has been written.
   bool is_within_wal_header() const;
   // Returns the frames of the commit that begins with frame `first`, or none unless it is complete.
@@ -36,7 +36,7 @@ class AppendedFrames {
   Result<std::optional<WalPage>> read_frame(const CacheFile& wal, std::string_view wal_header,
                                             std::uint64_t frame, bool is_first) const;
 
-  WalLayout layout_;
+  format::WalLayout layout_;
   ByteRanges written_;
   // Without the bytes of each frame that are older than its header's latest rewrite.
   ByteRanges current_;

@@ -53,7 +53,7 @@ void set_lock(fuse_req_t request, fuse_ino_t inode, fuse_file_info* info, struct
   FuseCaller caller(request, inode, file);
   // The WAL index arrives as another request, so waiting for it would require a second thread.
   if (SqliteLocks::is_write_unlock(file.part, lock))
-    return caller.with_mapped(kWalIndexHeaderBytes, serve);
+    return caller.with_mapped(format::kWalIndexHeaderBytes, serve);
   serve(caller);
 }
 

@@ -25,7 +25,7 @@ void commit_staged(PageFile& file, const HelperJob& job) {
   std::string first_page;
   for (std::uint64_t at = 0, end = staged->size(); at < end; at += record_bytes) {
     throw_if_failed(staged->read(at, record_bytes, record));
-    const PageNumber page = field_at(record, 0);
+    const PageNumber page = format::field_at(record, 0);
     const std::string_view bytes = std::string_view(record).substr(sizeof(PageNumber));
     if (page == 1) {
       first_page = bytes;

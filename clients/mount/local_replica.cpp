@@ -71,9 +71,10 @@ Result<void> LocalReplica::resize_database(std::uint64_t size) {
 Result<std::string> LocalReplica::read_wal(std::uint64_t at, std::size_t size) const {
   std::string bytes;
   if (auto read = wal_.read(at, size, bytes); !read) return fail(read);
-  if (size != layout_.page_bytes || at < kWalHeaderBytes || at >= accepted_end()) return bytes;
+  if (size != layout_.page_bytes || at < format::kWalHeaderBytes || at >= accepted_end())
+    return bytes;
   const WalPage& frame = frames_[layout_.frame_at(at)];
-  if (at != layout_.offset_of(frame.frame) + kFrameHeaderBytes ||
+  if (at != layout_.offset_of(frame.frame) + format::kFrameHeaderBytes ||
       (bytes.size() == size && common_checksum(frame.page, bytes) == frame.checksum))
     return bytes;
   return wal_is_lost("page " + std::to_string(frame.page) + " does not match its checksum");
@@ -81,7 +82,7 @@ Result<std::string> LocalReplica::read_wal(std::uint64_t at, std::size_t size) c
 
 Result<std::optional<HeldCommit>> LocalReplica::write_wal(std::uint64_t at,
                                                           std::string_view bytes) {
-  const WalWrite write{.at = at, .bytes = bytes};
+  const format::WalWrite write{.at = at, .bytes = bytes};
   if (auto fits = check_wal_write(write); !fits) return fail(fits);
   if (auto written = wal_.write(at, bytes); !written) return fail(written);
   writer_.frames.note(write);
@@ -94,11 +95,11 @@ Result<std::optional<HeldCommit>> LocalReplica::write_wal(std::uint64_t at,
   return held_commit_of(std::move(*frames), *page_count);
 }
 
-Result<void> LocalReplica::check_wal_write(const WalWrite& write) {
-  if (write.at == 0 && write.bytes.size() >= kWalHeaderBytes &&
-      !is_wal_header(write.bytes, layout_))
+Result<void> LocalReplica::check_wal_write(const format::WalWrite& write) {
+  if (write.at == 0 && write.bytes.size() >= format::kWalHeaderBytes &&
+      !format::is_wal_header(write.bytes, layout_))
     return not_by_sqlite();
-  if (write.at < kWalHeaderBytes)
+  if (write.at < format::kWalHeaderBytes)
     return writer_.frames.is_within_wal_header() ? Result<void>() : restart_wal();
   if (write.at >= accepted_end() || !obeys(MountRule::follow_last_commit)) return {};
   if (writer_.has_committed) return check_only_checksums_change(write);
@@ -109,14 +110,14 @@ Result<void> LocalReplica::check_wal_write(const WalWrite& write) {
   return writer_.is_helper ? Result<void>() : commit_was_unpublished();
 }
 
-Result<void> LocalReplica::check_only_checksums_change(const WalWrite& write) const {
+Result<void> LocalReplica::check_only_checksums_change(const format::WalWrite& write) const {
   const ByteRange accepted = write.range().within({.begin = 0, .end = accepted_end()});
   std::string bytes;
   if (auto read = wal_.read(write.at, accepted.size(), bytes); !read) return read;
-  const WalWrite present{.at = write.at, .bytes = bytes};
+  const format::WalWrite present{.at = write.at, .bytes = bytes};
   for (const std::uint64_t frame : layout_.frames_in(accepted)) {
     for (const ByteRange part :
-         {layout_.part_of(frame, 0, kFrameMeaningBytes), layout_.page_of(frame)}) {
+         {layout_.part_of(frame, 0, format::kFrameMeaningBytes), layout_.page_of(frame)}) {
       if (write.into(part) != present.into(part))
         return wal_is_lost("an accepted commit is being overwritten");
     }
@@ -154,11 +155,11 @@ Result<PageNumber> LocalReplica::page_count_after(const std::vector<WalPage>& fr
       std::ranges::find(frames.rbegin(), frames.rend(), PageNumber{1}, &WalPage::page);
   if (found == frames.rend()) return checksums_.pages();
   std::string field;
-  const std::uint64_t at = layout_.page_of(found->frame).begin + kPageCountField;
+  const std::uint64_t at = layout_.page_of(found->frame).begin + format::kPageCountField;
   if (auto read = wal_.read(at, sizeof(PageNumber), field); !read) return fail(read);
-  if (field.size() != sizeof(PageNumber) || field_at(field, 0) == 0)
+  if (field.size() != sizeof(PageNumber) || format::field_at(field, 0) == 0)
     return wal_is_lost("a commit leaves no page");
-  return field_at(field, 0);
+  return format::field_at(field, 0);
 }
 
 HeldCommit LocalReplica::held_commit_of(std::vector<WalPage> frames, PageNumber page_count) const {
@@ -185,7 +186,7 @@ Result<NumberedPage> LocalReplica::read_page(const HeldCommit& commit, std::size
   const WalPage& wanted = commit.pages.at(place);
   NumberedPage page{.number = wanted.page, .bytes = {}};
   if (wanted.frame != kNoFrame) {
-    const std::uint64_t at = layout_.offset_of(wanted.frame) + kFrameHeaderBytes;
+    const std::uint64_t at = layout_.offset_of(wanted.frame) + format::kFrameHeaderBytes;
     if (auto read = wal_.read(at, layout_.page_bytes, page.bytes); !read) return fail(read);
   }
   page.bytes.resize(layout_.page_bytes);
@@ -228,7 +229,7 @@ Result<void> LocalReplica::take_back_last_commit() {
 
 Result<void> LocalReplica::spoil(const WalPage& frame) {
   const Result<void> written =
-      wal_.write(layout_.offset_of(frame.frame), std::string(kFrameHeaderBytes, '\0'));
+      wal_.write(layout_.offset_of(frame.frame), std::string(format::kFrameHeaderBytes, '\0'));
   return written ? written : wal_is_lost(written.error().message);
 }
 

@@ -100,8 +100,8 @@ class LocalReplica {
     AppendedFrames frames;
   };
 
-  Result<void> check_wal_write(const WalWrite& write);
-  Result<void> check_only_checksums_change(const WalWrite& write) const;
+  Result<void> check_wal_write(const format::WalWrite& write);
+  Result<void> check_only_checksums_change(const format::WalWrite& write) const;
   Result<void> restart_wal();
   Result<void> take_back_last_commit();
   Result<void> spoil(const WalPage& frame);
@@ -110,7 +110,7 @@ class LocalReplica {
 
   CheckedFile database_;
   CacheFile wal_;
-  const WalLayout layout_;
+  const format::WalLayout layout_;
   Checksums checksums_;
   bool has_had_commit_ = false;
   // Those of the accepted commits in the WAL.

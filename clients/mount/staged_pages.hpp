@@ -41,7 +41,7 @@ class StagedPages {
       file_.emplace(std::move(*created));
     }
     std::string record(sizeof(page), '\0');
-    set_field(record, 0, sizeof(page), page);
+    format::set_field(record, 0, sizeof(page), page);
     record += bytes;
     if (auto written = file_->write(size_, record); !written) return written;
     size_ += record.size();

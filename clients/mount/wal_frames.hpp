@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "core/util/error.hpp"
+#include "engines/sqlite/format/wal_format.hpp"
+#include "engines/sqlite/format/wal_layout.hpp"
 #include "engines/sqlite/pages/page_layout.hpp"
-#include "engines/sqlite/pages/wal_format.hpp"
-#include "engines/sqlite/pages/wal_layout.hpp"
 
 namespace quorate::mount {
 

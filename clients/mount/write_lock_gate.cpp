@@ -125,7 +125,7 @@ void WriteLockGate::check_writer_is_there(LockCaller& caller, bool has_unlocked)
 void WriteLockGate::check_published(LockCaller& caller, bool has_unlocked) {
   const LocalWriter& writer = *state_.writer;
   const std::optional<std::uint32_t> published =
-      published_frames(caller.read_mapped(kWalIndexHeaderBytes));
+      format::published_frames(caller.read_mapped(format::kWalIndexHeaderBytes));
   // Without a readable index, all that was written without an error may have been published.
   if (published ? *published <= state_.replica.accepted_frames()
                 : writer.refusal || writer.written_end <= state_.replica.accepted_end())

@@ -8,9 +8,9 @@
 #include <filesystem>
 #include <memory>
 
-#include "clients/volume/kernel/wal_file.hpp"
 #include "clients/volume/tree/volume_tree.hpp"
 #include "core/storage/file.hpp"
+#include "engines/sqlite/format/wal_file.hpp"
 
 namespace quorate::volume {
 

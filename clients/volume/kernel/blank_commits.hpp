@@ -11,7 +11,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "clients/volume/kernel/wal_file.hpp"
+#include "engines/sqlite/format/wal_file.hpp"
 
 namespace quorate::volume {
 
@@ -19,14 +19,15 @@ class BlankCommits {
  public:
   // Both get the end that is recorded, and return the one to record, which is 0 while the WAL needs
   // no mending. The first only lowers it, and the second only raises it.
-  std::uint64_t before_write(const WalFile& wal, const WalWrite& write, std::uint64_t end);
+  std::uint64_t before_write(const format::WalFile& wal, const format::WalWrite& write,
+                             std::uint64_t end);
   // `writer` tells one connection from another.
-  std::uint64_t after_write(const WalFile& wal, const WalWrite& write, std::uint64_t writer,
-                            std::uint64_t end);
+  std::uint64_t after_write(const format::WalFile& wal, const format::WalWrite& write,
+                            std::uint64_t writer, std::uint64_t end);
 
  private:
-  void note(const WalLayout& layout, const WalWrite& write);
-  std::uint64_t check_frames(const WalFile& wal, std::uint64_t end);
+  void note(const format::WalLayout& layout, const format::WalWrite& write);
+  std::uint64_t check_frames(const format::WalFile& wal, std::uint64_t end);
 
   // Since the WAL has restarted.
   ByteRanges written_;

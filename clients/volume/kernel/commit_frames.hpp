@@ -11,14 +11,14 @@
 #include <cstdint>
 #include <optional>
 
-#include "clients/volume/kernel/wal_file.hpp"
+#include "engines/sqlite/format/wal_file.hpp"
 
 namespace quorate::volume {
 
 class CommitFrames {
  public:
   // One of these must be called for each write, once the file has it.
-  bool may_commit(const WalFile& wal, ByteRange write);
+  bool may_commit(const format::WalFile& wal, ByteRange write);
   void note_without_header(ByteRange write) { add({.begin = 0, .end = write.end}); }
   // Whether nothing was written since the last commit.
   bool is_at_rest() const { return recent_end_ == 0; }
@@ -26,7 +26,7 @@ class CommitFrames {
  private:
   void add(ByteRange write);
   // Returns whether any of these bytes belong to a complete commit frame.
-  bool find_commit_frames(const WalFile& wal, ByteRange range, bool is_rewrite);
+  bool find_commit_frames(const format::WalFile& wal, ByteRange range, bool is_rewrite);
 
   // Since the WAL has restarted.
   ByteRanges written_;

@@ -16,7 +16,7 @@ bool PageVersions::follows(InodeId wal) {
   return wals_.contains(wal);
 }
 
-void PageVersions::follow(InodeId wal, WalLayout layout, InodeId database) {
+void PageVersions::follow(InodeId wal, format::WalLayout layout, InodeId database) {
   const MutexLock lock(mutex_);
   wals_[wal] = {.inode = wal, .database = database, .layout = layout};
   wal_of_database_[database] = wal;
@@ -27,7 +27,7 @@ void PageVersions::forget(InodeId wal) {
   if (const auto followed = wals_.extract(wal)) wal_of_database_.erase(followed.mapped().database);
 }
 
-WriteHints PageVersions::hints_for(InodeId inode, const WalWrite& write) {
+WriteHints PageVersions::hints_for(InodeId inode, const format::WalWrite& write) {
   const MutexLock lock(mutex_);
   if (const auto wal = wals_.find(inode); wal != wals_.end())
     return wal->second.hints_for_frames(write);
@@ -36,7 +36,7 @@ WriteHints PageVersions::hints_for(InodeId inode, const WalWrite& write) {
   return wals_.at(wal->second).hints_for_checkpoint(write.range());
 }
 
-WriteHints PageVersions::FollowedWal::hints_for_frames(const WalWrite& write) {
+WriteHints PageVersions::FollowedWal::hints_for_frames(const format::WalWrite& write) {
   WriteHints hints;
   // Transactions that roll back can name any number of pages.
   if (latest.size() > kMaxHintedPages) latest.clear();
@@ -44,7 +44,7 @@ WriteHints PageVersions::FollowedWal::hints_for_frames(const WalWrite& write) {
     const ByteRange page = layout.page_of(frame);
     const std::string_view number = write.into(layout.part_of(frame, 0, sizeof(PageNumber)));
     if (number.size() == sizeof(PageNumber)) {
-      const std::uint64_t home = std::uint64_t{field_at(number, 0) - 1} * layout.page_bytes;
+      const std::uint64_t home = std::uint64_t{format::field_at(number, 0) - 1} * layout.page_bytes;
       const auto former = latest.extract(home);
       if (page.end > kMaxHintedWalBytes) continue;
       earlier[frame] = former ? FilePosition{inode, former.mapped()} : FilePosition{database, home};

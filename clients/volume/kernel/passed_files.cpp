@@ -44,7 +44,7 @@ std::shared_ptr<const BackingFile> PassedFiles::backing_of(InodeId inode) {
   return file ? file->backing : nullptr;
 }
 
-WalReader PassedFiles::reader_of(InodeId inode) {
+format::WalReader PassedFiles::reader_of(InodeId inode) {
   std::shared_ptr<const BackingFile> backing = backing_of(inode);
   if (!backing) return nullptr;
   return std::bind_front(&BackingFile::read, std::move(backing));
@@ -60,10 +60,12 @@ InodeId PassedFiles::sibling_of(const FileName& name, std::string_view suffix,
 }
 
 bool PassedFiles::may_bypass(const FileHandle& handle, const FileName& name, std::uint32_t thread) {
-  const InodeId database = handle.use.reads_and_writes ? sibling_of(name, kWalSuffix, "") : 0;
+  const InodeId database =
+      handle.use.reads_and_writes ? sibling_of(name, format::kWalSuffix, "") : 0;
   if (database == 0) return false;
   const bool is_fenced = is_fenced_(static_cast<pid_t>(thread));
-  if (is_fenced && holds_shared_lock(thread, database_of_wal(name.name), database)) return true;
+  if (is_fenced && holds_shared_lock(thread, format::database_of_wal(name.name), database))
+    return true;
   const MutexLock lock(mutex_);
   report(handle.inode, is_fenced
                            ? "one program does not share its index. Others may bypass it"
@@ -76,7 +78,7 @@ FileRoute PassedFiles::open(FileHandle& handle, std::uint32_t thread) {
   const FileName name = calls_.tree().name_of(handle.inode).value_or(FileName{});
   const bool bypasses = may_bypass(handle, name, thread);
   const std::shared_ptr<Passed> file = join(handle.inode, name, bypasses);
-  if (const InodeId wal = sibling_of(name, kWalIndexSuffix, kWalSuffix))
+  if (const InodeId wal = sibling_of(name, kWalIndexSuffix, format::kWalSuffix))
     calls_.mirrors().set_index(wal, reader_of(handle.inode));
   if (!file) return {};
   handle.bypasses = file->is_wal && bypasses;
@@ -85,7 +87,7 @@ FileRoute PassedFiles::open(FileHandle& handle, std::uint32_t thread) {
     file->has_tail = true;
     if (file->bypassing_handles++ == 0)
       calls_.mirrors().follow(handle.inode, reader_of(handle.inode),
-                              reader_of(sibling_of(name, kWalSuffix, kWalIndexSuffix)));
+                              reader_of(sibling_of(name, format::kWalSuffix, kWalIndexSuffix)));
   }
   return {.backing_id = file->backing->id(),
           .is_served = file->is_wal && !bypasses && handle.use.file != nullptr};
@@ -99,7 +101,7 @@ std::shared_ptr<PassedFiles::Passed> PassedFiles::join(InodeId inode, const File
     ++found->second->handles;
     return found->second;
   }
-  const bool is_index = files_.contains(sibling_of(name, kWalIndexSuffix, kWalSuffix));
+  const bool is_index = files_.contains(sibling_of(name, kWalIndexSuffix, format::kWalSuffix));
   if ((!may_begin && !is_index) || calls_.count_handles(inode) != 1) return nullptr;
   std::string obstacle = is_index ? "" : obstacle_for_wal(inode, name);
   OrErrno<std::shared_ptr<BackingFile>> backing;
@@ -122,7 +124,7 @@ std::string PassedFiles::obstacle_for_wal(InodeId inode, const FileName& name) {
   if (std::ranges::count_if(files_, [](const auto& each) { return each.second->is_wal; }) >=
       kMaxPassedWals)
     return std::to_string(kMaxPassedWals) + " others bypass it";
-  const InodeId index = sibling_of(name, kWalSuffix, kWalIndexSuffix);
+  const InodeId index = sibling_of(name, format::kWalSuffix, kWalIndexSuffix);
   if (!files_.contains(index) && calls_.count_handles(index) != 0)
     return "another program has its index open";
   const OrErrno<struct stat> status = tree.status(inode);

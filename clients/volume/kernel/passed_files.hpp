@@ -84,7 +84,7 @@ class PassedFiles {
   std::string obstacle_for_wal(InodeId inode, const FileName& name) REQUIRES(mutex_);
   // Without an obstacle, it bypasses FUSE.
   void report(InodeId file, const std::string& obstacle) REQUIRES(mutex_);
-  WalReader reader_of(InodeId inode) EXCLUDES(mutex_);
+  format::WalReader reader_of(InodeId inode) EXCLUDES(mutex_);
   bool copy_tail(InodeId inode, Passed& file) REQUIRES(file.mutex);
   void catch_up_regularly(const std::stop_token& stop);
 

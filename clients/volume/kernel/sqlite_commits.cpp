@@ -4,9 +4,9 @@
 
 #include <tuple>
 
-#include "clients/volume/kernel/rollback_journal.hpp"
 #include "clients/volume/kernel/super_journals.hpp"
 #include "core/volumes/volume_rules.hpp"
+#include "engines/sqlite/format/rollback_journal.hpp"
 #include "engines/sqlite/pages/page_layout.hpp"
 
 namespace quorate::volume {
@@ -16,8 +16,8 @@ namespace {
 bool lacks_last_page(std::string_view header, std::uint64_t file_bytes) {
   constexpr std::size_t kCounterField = 24;
   constexpr std::size_t kCountValidField = 92;
-  if (header.size() < kHeaderBytes ||
-      field_at(header, kCounterField) != field_at(header, kCountValidField))
+  if (header.size() < format::kHeaderBytes ||
+      format::field_at(header, kCounterField) != format::field_at(header, kCountValidField))
     return false;
   const PageLayout layout = layout_of(header, 0);
   return file_bytes + layout.page_bytes <= layout.file_bytes();
@@ -29,9 +29,10 @@ bool lacks_last_page(std::string_view header, std::uint64_t file_bytes) {
 bool may_name_super_journal(VolumeTree& tree, InodeId journal) {
   const OrErrno<struct stat> status = tree.status(journal);
   if (!status) return true;
-  const std::uint64_t at = static_cast<std::uint64_t>(status->st_size) - kRollbackMagic.size();
-  const OrErrno<std::string> last_bytes = tree.read(journal, at, kRollbackMagic.size());
-  return !last_bytes || *last_bytes == kRollbackMagic;
+  const std::uint64_t at =
+      static_cast<std::uint64_t>(status->st_size) - format::kRollbackMagic.size();
+  const OrErrno<std::string> last_bytes = tree.read(journal, at, format::kRollbackMagic.size());
+  return !last_bytes || *last_bytes == format::kRollbackMagic;
 }
 
 }  // namespace
@@ -60,7 +61,7 @@ OrErrno<SqliteCommits::Written> SqliteCommits::write(const Use& use, std::uint64
                                                      std::string_view bytes) {
   if (use.file == nullptr) return std::unexpected(EBADF);
   WatchedFile& file = *use.file;
-  if (bytes.ends_with(kRollbackMagic) && find_journal(file.inode).get() == &file) {
+  if (bytes.ends_with(format::kRollbackMagic) && find_journal(file.inode).get() == &file) {
     if (auto marked = mark_journal(tree_, file.inode, offset, bytes, files_in_use()); !marked)
       return std::unexpected(marked.error());
   }
@@ -74,22 +75,23 @@ OrErrno<SqliteCommits::Written> SqliteCommits::write(const Use& use, std::uint64
 
   // A hard link can give a WAL or a journal any name, so their first bytes count too.
   const FileName name = tree_.name_of(file.inode).value_or(FileName{});
-  const WalWrite stored{.at = offset, .bytes = bytes.substr(0, *size)};
+  const format::WalWrite stored{.at = offset, .bytes = bytes.substr(0, *size)};
   Written written{.bytes = *size};
   if (const auto wal =
-          WalFile::parse(*header, std::bind_front(&VolumeTree::read, &tree_, file.inode))) {
+          format::WalFile::parse(*header, std::bind_front(&VolumeTree::read, &tree_, file.inode))) {
     const OrErrno<bool> may_commit = may_commit_wal(file, use, *wal, stored);
     if (!may_commit) return std::unexpected(may_commit.error());
     written.may_commit = *may_commit && obeys(VolumeRule::wait_at_commit_frame);
-  } else if (name.name.ends_with(kWalSuffix)) {
+  } else if (name.name.ends_with(format::kWalSuffix)) {
     file.commit_frames.note_without_header(stored.range());
     written.may_commit = obeys(VolumeRule::wait_at_unknown_wal);
-  } else if (offset < kRollbackHeaderBytes &&
-             (name.name.ends_with(kRollbackSuffix) || is_live_journal(*former))) {
-    if (is_begun_journal(*header) && !is_live_journal(*header)) file.has_begun_journal = true;
+  } else if (offset < format::kRollbackHeaderBytes &&
+             (name.name.ends_with(format::kRollbackSuffix) || format::is_live_journal(*former))) {
+    if (format::is_begun_journal(*header) && !format::is_live_journal(*header))
+      file.has_begun_journal = true;
     written.may_commit =
-        !continues_journal(*former, *header) && obeys(VolumeRule::wait_at_journal_header);
-  } else if (use.reads_and_writes && header->starts_with(kDatabaseMagic)) {
+        !format::continues_journal(*former, *header) && obeys(VolumeRule::wait_at_journal_header);
+  } else if (use.reads_and_writes && header->starts_with(format::kDatabaseMagic)) {
     lock.unlock();
     written.may_commit =
         may_commit_database(file.inode, name, *header) && obeys(VolumeRule::wait_at_bare_database);
@@ -114,8 +116,8 @@ void SqliteCommits::note_new_header(InodeId wal) {
   file->blank_commits = {};
 }
 
-WriteHints SqliteCommits::hints_for_frames(InodeId wal, const WalLayout& layout,
-                                           const WalWrite& write) {
+WriteHints SqliteCommits::hints_for_frames(InodeId wal, const format::WalLayout& layout,
+                                           const format::WalWrite& write) {
   if (!versions_.follows(wal)) {
     if (const InodeId database = database_beside(wal)) versions_.follow(wal, layout, database);
   }
@@ -153,11 +155,11 @@ JournalStage SqliteCommits::stage_of(InodeId inode) {
   if (!journal) return JournalStage::none;
   const MutexLock lock(journal->mutex);
   const std::string header = header_of(*journal).value_or("");
-  if (!journal->has_begun_journal || !is_begun_journal(header)) return JournalStage::none;
+  if (!journal->has_begun_journal || !format::is_begun_journal(header)) return JournalStage::none;
   if (journal->inode == inode)
-    return is_live_journal(header) ? JournalStage::live : JournalStage::begun;
-  if (!is_live_journal(header) || (may_name_super_journal(tree_, journal->inode) &&
-                                   obeys(VolumeRule::wait_before_super_journal)))
+    return format::is_live_journal(header) ? JournalStage::live : JournalStage::begun;
+  if (!format::is_live_journal(header) || (may_name_super_journal(tree_, journal->inode) &&
+                                           obeys(VolumeRule::wait_before_super_journal)))
     return JournalStage::none;
   return JournalStage::live;
 }
@@ -166,26 +168,27 @@ bool SqliteCommits::is_unfinished_journal(InodeId inode) {
   const std::shared_ptr<WatchedFile> journal = find_journal(inode);
   if (!journal || journal->inode != inode) return false;
   const MutexLock lock(journal->mutex);
-  return is_begun_journal(header_of(*journal).value_or(""));
+  return format::is_begun_journal(header_of(*journal).value_or(""));
 }
 
 bool SqliteCommits::may_commit_by_truncation(InodeId inode) {
   const std::shared_ptr<WatchedFile> file = find(inode);
   if (!file || file->reading_uses == 0) return false;
-  if (tree_.name_of(inode).value_or(FileName{}).name.ends_with(kRollbackSuffix)) return true;
+  if (tree_.name_of(inode).value_or(FileName{}).name.ends_with(format::kRollbackSuffix))
+    return true;
   const MutexLock lock(file->mutex);
   const OrErrno<std::string> header = header_of(*file);
-  return !header || is_live_journal(*header) || header->starts_with(kDatabaseMagic);
+  return !header || format::is_live_journal(*header) || header->starts_with(format::kDatabaseMagic);
 }
 
 std::shared_ptr<WatchedFile> SqliteCommits::find_journal(InodeId inode) {
   const std::optional<FileName> file = tree_.name_of(inode);
   if (!file) return nullptr;
   std::string database = file->name;
-  if (database.ends_with(kRollbackSuffix))
-    database.resize(database.size() - kRollbackSuffix.size());
+  if (database.ends_with(format::kRollbackSuffix))
+    database.resize(database.size() - format::kRollbackSuffix.size());
   if (!find_in_use(file->directory, database)) return nullptr;
-  return find_in_use(file->directory, database + std::string(kRollbackSuffix));
+  return find_in_use(file->directory, database + std::string(format::kRollbackSuffix));
 }
 
 std::string SqliteCommits::header_in_use(InodeId directory, std::string_view name) {
@@ -197,23 +200,24 @@ std::string SqliteCommits::header_in_use(InodeId directory, std::string_view nam
 
 InodeId SqliteCommits::database_beside(InodeId wal) {
   const FileName name = tree_.name_of(wal).value_or(FileName{});
-  const auto database = find_in_use(name.directory, database_of_wal(name.name));
+  const auto database = find_in_use(name.directory, format::database_of_wal(name.name));
   return database ? database->inode : 0;
 }
 
 OrErrno<std::string> SqliteCommits::header_of(WatchedFile& file) {
   if (file.header) return *file.header;
-  OrErrno<std::string> header = tree_.read(file.inode, 0, kHeaderBytes);
+  OrErrno<std::string> header = tree_.read(file.inode, 0, format::kHeaderBytes);
   if (header) file.header = *header;
   return header;
 }
 
 OrErrno<std::size_t> SqliteCommits::store(WatchedFile& file, std::string_view header,
-                                          const WalWrite& write) {
-  if (write.at < kHeaderBytes || header.size() < kHeaderBytes) file.header.reset();
-  const auto wal = WalFile::parse(header, std::bind_front(&VolumeTree::read, &tree_, file.inode));
-  if (write.at < kWalHeaderBytes) versions_.forget(file.inode);
-  const WriteHints hints = wal && write.at >= kWalHeaderBytes
+                                          const format::WalWrite& write) {
+  if (write.at < format::kHeaderBytes || header.size() < format::kHeaderBytes) file.header.reset();
+  const auto wal =
+      format::WalFile::parse(header, std::bind_front(&VolumeTree::read, &tree_, file.inode));
+  if (write.at < format::kWalHeaderBytes) versions_.forget(file.inode);
+  const WriteHints hints = wal && write.at >= format::kWalHeaderBytes
                                ? hints_for_frames(file.inode, wal->layout(), write)
                                : versions_.hints_for(file.inode, write);
   if (!wal) {
@@ -225,7 +229,7 @@ OrErrno<std::size_t> SqliteCommits::store(WatchedFile& file, std::string_view he
   if (wal->error() != 0) return std::unexpected(wal->error());
   // A write to frames may succeed in part, so the record goes first. At a restart, it must not:
   // a recovery would put the frames before the blank one over the database's newer pages.
-  if (end != recorded && write.range().end > kWalHeaderBytes) {
+  if (end != recorded && write.range().end > format::kWalHeaderBytes) {
     if (auto lowered = tree_.write(file.inode, 0, {}, end); !lowered) return lowered;
   }
   const bool is_restart = ends_all_frames(file, *wal, write);
@@ -238,18 +242,19 @@ OrErrno<std::size_t> SqliteCommits::store(WatchedFile& file, std::string_view he
 }
 
 // A header with new salts makes all frames invalid, unless some were written ahead of it.
-bool SqliteCommits::ends_all_frames(const WatchedFile& file, const WalFile& wal,
-                                    const WalWrite& write) {
+bool SqliteCommits::ends_all_frames(const WatchedFile& file, const format::WalFile& wal,
+                                    const format::WalWrite& write) {
   if (write.at != 0 || write.bytes.size() > kBlockBytes || !file.commit_frames.is_at_rest() ||
-      file.reading_uses == 0 || !mount::layout_of_wal(write.bytes))
+      file.reading_uses == 0 || !format::layout_of_wal(write.bytes))
     return false;
   const std::string first = wal.frame(0);
-  return wal.is_valid(wal.header_before(0), first) && !mount::has_salts_of(write.bytes, first) &&
+  return wal.is_valid(wal.header_before(0), first) && !format::has_salts_of(write.bytes, first) &&
          database_beside(file.inode) != 0;
 }
 
-OrErrno<bool> SqliteCommits::may_commit_wal(WatchedFile& file, const Use& use, const WalFile& wal,
-                                            const WalWrite& write) {
+OrErrno<bool> SqliteCommits::may_commit_wal(WatchedFile& file, const Use& use,
+                                            const format::WalFile& wal,
+                                            const format::WalWrite& write) {
   const bool may_commit = file.commit_frames.may_commit(wal, write.range());
   const std::uint64_t recorded = tree_.wal_commit_end(file.inode);
   const std::uint64_t end = file.blank_commits.after_write(wal, write, use.number, recorded);
@@ -268,11 +273,13 @@ OrErrno<bool> SqliteCommits::may_commit_wal(WatchedFile& file, const Use& use, c
 bool SqliteCommits::may_commit_database(InodeId inode, const FileName& name,
                                         std::string_view header) {
   // A checkpoint only copies what is committed.
-  if (header.size() == kHeaderBytes && field_at(header, kJournalModeField, 2) == kWriteAheadLog &&
-      find_in_use(name.directory, name.name + std::string(kWalSuffix)))
+  if (header.size() == format::kHeaderBytes &&
+      format::field_at(header, format::kJournalModeField, 2) == format::kWriteAheadLog &&
+      find_in_use(name.directory, name.name + std::string(format::kWalSuffix)))
     return false;
   // A recovery would undo the write. A journal that an earlier mode has left lacks the magic.
-  if (is_live_journal(header_in_use(name.directory, name.name + std::string(kRollbackSuffix))))
+  if (format::is_live_journal(
+          header_in_use(name.directory, name.name + std::string(format::kRollbackSuffix))))
     return false;
   const OrErrno<struct stat> status = tree_.status(inode);
   return !status || !lacks_last_page(header, static_cast<std::uint64_t>(status->st_size));

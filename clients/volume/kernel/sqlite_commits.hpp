@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "clients/volume/kernel/page_versions.hpp"
-#include "clients/volume/kernel/wal_file.hpp"
 #include "clients/volume/kernel/watched_file.hpp"
 #include "clients/volume/tree/volume_tree.hpp"
 #include "core/util/checked_mutex.hpp"
+#include "engines/sqlite/format/wal_file.hpp"
 
 namespace quorate::volume {
 
@@ -44,7 +44,8 @@ class SqliteCommits {
   void note_change(InodeId inode);
   // These two are for a WAL that is written to the tree directly.
   void note_new_header(InodeId wal);
-  WriteHints hints_for_frames(InodeId wal, const WalLayout& layout, const WalWrite& write);
+  WriteHints hints_for_frames(InodeId wal, const format::WalLayout& layout,
+                              const format::WalWrite& write);
   // Whether it is open for reading and writing.
   bool is_in_use(InodeId inode);
   std::vector<InodeId> files_in_use() EXCLUDES(mutex_);
@@ -73,12 +74,12 @@ class SqliteCommits {
   // Returns 0 unless the WAL lies beside a database that is in use.
   InodeId database_beside(InodeId wal);
   OrErrno<std::string> header_of(WatchedFile& file) REQUIRES(file.mutex);
-  OrErrno<std::size_t> store(WatchedFile& file, std::string_view header, const WalWrite& write)
-      REQUIRES(file.mutex);
-  bool ends_all_frames(const WatchedFile& file, const WalFile& wal, const WalWrite& write)
-      REQUIRES(file.mutex);
-  OrErrno<bool> may_commit_wal(WatchedFile& file, const Use& use, const WalFile& wal,
-                               const WalWrite& write) REQUIRES(file.mutex);
+  OrErrno<std::size_t> store(WatchedFile& file, std::string_view header,
+                             const format::WalWrite& write) REQUIRES(file.mutex);
+  bool ends_all_frames(const WatchedFile& file, const format::WalFile& wal,
+                       const format::WalWrite& write) REQUIRES(file.mutex);
+  OrErrno<bool> may_commit_wal(WatchedFile& file, const Use& use, const format::WalFile& wal,
+                               const format::WalWrite& write) REQUIRES(file.mutex);
   bool may_commit_database(InodeId inode, const FileName& name, std::string_view header);
 
   VolumeTree& tree_;

@@ -5,10 +5,10 @@
 #include <ranges>
 #include <system_error>
 
-#include "clients/volume/kernel/rollback_journal.hpp"
 #include "clients/volume/tree/super_journal_name.hpp"
 #include "core/util/whole_number.hpp"
 #include "core/volumes/volume_rules.hpp"
+#include "engines/sqlite/format/rollback_journal.hpp"
 
 namespace quorate::volume {
 namespace {
@@ -17,7 +17,7 @@ namespace {
 constexpr const char* kMarkAttribute = "quorate.super-journal";
 static_assert(std::string_view(kMarkAttribute).starts_with(kOwnAttributePrefix));
 // After the path: its length, its checksum and the magic.
-constexpr std::size_t kBytesAfterPath = 8 + kRollbackMagic.size();
+constexpr std::size_t kBytesAfterPath = 8 + format::kRollbackMagic.size();
 constexpr std::size_t kMaxTrailerBytes = PATH_MAX + kBytesAfterPath;
 
 struct JournalMark {
@@ -29,9 +29,10 @@ struct JournalMark {
 
 // Returns an empty text unless a journal with these last bytes names a super-journal.
 std::string_view super_journal_path(std::string_view last_bytes) {
-  if (last_bytes.size() < kBytesAfterPath || !last_bytes.ends_with(kRollbackMagic)) return {};
+  if (last_bytes.size() < kBytesAfterPath || !last_bytes.ends_with(format::kRollbackMagic))
+    return {};
   const std::size_t end = last_bytes.size() - kBytesAfterPath;
-  const std::uint32_t length = field_at(last_bytes, end);
+  const std::uint32_t length = format::field_at(last_bytes, end);
   if (length > std::min<std::size_t>(end, PATH_MAX)) return {};
   const std::string_view path = last_bytes.substr(end - length, length);
   return is_super_journal_name(path) ? path : std::string_view();

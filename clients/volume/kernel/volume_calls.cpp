@@ -3,8 +3,8 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#include "clients/volume/kernel/rollback_journal.hpp"
 #include "clients/volume/tree/super_journal_name.hpp"
+#include "engines/sqlite/format/rollback_journal.hpp"
 
 namespace quorate::volume {
 namespace {
@@ -178,7 +178,7 @@ OrErrno<struct stat> VolumeCalls::link(InodeId inode, InodeId directory, std::st
 
 OrErrno<void> VolumeCalls::unlink(InodeId directory, std::string_view name) {
   if (!catch_up()) return std::unexpected(kNeverCommitted);
-  const bool may_commit = name.ends_with(kRollbackSuffix) || is_super_journal_name(name);
+  const bool may_commit = name.ends_with(format::kRollbackSuffix) || is_super_journal_name(name);
   const bool must_wait = (applies(VolumeRule::wait_at_names) ||
                           (may_commit && applies(VolumeRule::wait_at_journal_removal))) &&
                          is_replicated(directory, name);

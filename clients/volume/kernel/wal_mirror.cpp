@@ -15,25 +15,25 @@ constexpr std::size_t kMirroredBytesAtOnce = 512UL * 1024;
 
 }  // namespace
 
-void WalMirror::set_index(WalReader index) {
+void WalMirror::set_index(format::WalReader index) {
   read_index_ = std::move(index);
   index_header_.clear();
 }
 
 bool WalMirror::look() {
   const auto read_index = [this] {
-    return read_index_ ? read_index_(0, mount::kWalIndexHeaderBytes / 2).value_or("") : "";
+    return read_index_ ? read_index_(0, format::kWalIndexHeaderBytes / 2).value_or("") : "";
   };
   if (published_ && read_index() == index_header_ && !index_header_.empty()) return false;
   has_news_ = true;
   // A restart resets the index before it changes the header, so an unchanged header fits it.
   for (bool fits = false; !fits;) {
-    published_header_ = read_wal_(0, kWalHeaderBytes).value_or("");
+    published_header_ = read_wal_(0, format::kWalHeaderBytes).value_or("");
     index_header_ = read_index();
-    fits = read_wal_(0, kWalHeaderBytes).value_or("") == published_header_;
+    fits = read_wal_(0, format::kWalHeaderBytes).value_or("") == published_header_;
   }
-  published_ = mount::frames_in_first_copy(index_header_);
-  if (published_ > 0 && !mount::layout_of_wal(published_header_)) published_.reset();
+  published_ = format::frames_in_first_copy(index_header_);
+  if (published_ > 0 && !format::layout_of_wal(published_header_)) published_.reset();
   return published_.has_value();
 }
 
@@ -46,7 +46,7 @@ OrErrno<std::optional<SmallWrite>> WalMirror::copy(bool withholds) {
   }
   // The database has all of the former frames, so they do no harm.
   if (published_ == 0) return std::nullopt;
-  const WalLayout layout = *mount::layout_of_wal(published_header_);
+  const format::WalLayout layout = *format::layout_of_wal(published_header_);
   if (published_header_ != header_ || *published_ < frames_) header_.clear();
   for (bool has_more = true; has_more;) {
     if (header_.empty()) {
@@ -69,7 +69,7 @@ OrErrno<void> WalMirror::begin_generation() {
   frames_ = 0;
   last_frame_.clear();
   has_blanks_ = false;
-  const OrErrno<std::string> present = tree_.read(inode_, 0, kWalHeaderBytes);
+  const OrErrno<std::string> present = tree_.read(inode_, 0, format::kWalHeaderBytes);
   if (!present) return std::unexpected(present.error());
   compares_ = *present == header_;
   if (compares_) return {};
@@ -80,14 +80,14 @@ OrErrno<void> WalMirror::begin_generation() {
 }
 
 // Returns whether there are more.
-OrErrno<bool> WalMirror::copy_some_frames(const WalLayout& layout) {
+OrErrno<bool> WalMirror::copy_some_frames(const format::WalLayout& layout) {
   const std::uint64_t count =
       std::min(*published_ - frames_, kMirroredBytesAtOnce / layout.frame_bytes());
   const std::size_t size = last_frame_.size() + count * layout.frame_bytes();
   const OrErrno<std::string> read = read_wal_(layout.offset_of(frames_) - last_frame_.size(), size);
   if (!read) return std::unexpected(read.error());
   // Only frames that the tree has can be gone: by a restart, or a truncation after a checkpoint.
-  if ((compares_ || count == 0) && read_wal_(0, kWalHeaderBytes) != header_) return false;
+  if ((compares_ || count == 0) && read_wal_(0, format::kWalHeaderBytes) != header_) return false;
   if (read->size() != size) return std::unexpected(EIO);
   std::string_view bytes = *read;
   // A recovery has dropped commits with blank checksums, and others have taken their place.
@@ -101,10 +101,10 @@ OrErrno<bool> WalMirror::copy_some_frames(const WalLayout& layout) {
   // One write for each transaction, since a page can only be an edit of an earlier write.
   for (std::size_t end = 0; !bytes.empty();) {
     const std::string_view frame = bytes.substr(end, layout.frame_bytes());
-    has_blanks_ |= mount::has_blank_checksum(frame);
+    has_blanks_ |= format::has_blank_checksum(frame);
     end += frame.size();
     ++frames_;
-    if (end < bytes.size() && !has_commit_mark(frame)) continue;
+    if (end < bytes.size() && !format::has_commit_mark(frame)) continue;
     if (auto stored = store_frames(layout, layout.offset_of(frames_) - end, bytes.substr(0, end));
         !stored)
       return std::unexpected(stored.error());
@@ -113,7 +113,7 @@ OrErrno<bool> WalMirror::copy_some_frames(const WalLayout& layout) {
   return frames_ < *published_;
 }
 
-OrErrno<void> WalMirror::store_frames(const WalLayout& layout, std::uint64_t at,
+OrErrno<void> WalMirror::store_frames(const format::WalLayout& layout, std::uint64_t at,
                                       std::string_view bytes) {
   if (compares_ && tree_.read(inode_, at, bytes.size()) == bytes) return {};
   const WriteHints hints = sqlite_.hints_for_frames(inode_, layout, {.at = at, .bytes = bytes});
@@ -127,7 +127,7 @@ OrErrno<void> WalMirror::store_frames(const WalLayout& layout, std::uint64_t at,
 
 OrErrno<void> WalMirror::store(std::uint64_t at, std::string_view bytes, const WriteHints& hints) {
   std::optional<std::uint64_t> commit_end;
-  if (at < tree_.wal_commit_end(inode_)) commit_end = at <= kWalHeaderBytes ? 0 : at;
+  if (at < tree_.wal_commit_end(inode_)) commit_end = at <= format::kWalHeaderBytes ? 0 : at;
   const OrErrno<std::size_t> written = tree_.write(inode_, at, bytes, commit_end, hints);
   if (at == 0) sqlite_.note_new_header(inode_);
   if (written == bytes.size()) return {};
@@ -137,7 +137,7 @@ OrErrno<void> WalMirror::store(std::uint64_t at, std::string_view bytes, const W
 OrErrno<void> WalMirror::copy_whole() {
   header_.clear();
   while (true) {
-    const OrErrno<std::string> header = read_wal_(0, kWalHeaderBytes);
+    const OrErrno<std::string> header = read_wal_(0, format::kWalHeaderBytes);
     if (!header) return std::unexpected(header.error());
     const OrErrno<bool> is_done = copy_differences(*header);
     if (!is_done) return std::unexpected(is_done.error());
@@ -152,11 +152,11 @@ OrErrno<bool> WalMirror::copy_differences(const std::string& header) {
     const OrErrno<std::string> bytes = read_wal_(at, kMirroredBytesAtOnce);
     const OrErrno<std::string> present = tree_.read(inode_, at, kMirroredBytesAtOnce);
     if (!bytes || !present) return std::unexpected(bytes ? present.error() : bytes.error());
-    if (read_wal_(0, kWalHeaderBytes) != header) return false;
+    if (read_wal_(0, format::kWalHeaderBytes) != header) return false;
     const auto same =
         static_cast<std::size_t>(std::ranges::mismatch(*bytes, *present).in1 - bytes->begin());
     if (same < bytes->size()) {
-      const std::size_t from = at + same < kWalHeaderBytes ? 0 : same;
+      const std::size_t from = at + same < format::kWalHeaderBytes ? 0 : same;
       if (auto stored = store(at + from, std::string_view(*bytes).substr(from)); !stored)
         return std::unexpected(stored.error());
     }

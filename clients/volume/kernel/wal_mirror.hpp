@@ -19,11 +19,11 @@ namespace quorate::volume {
 class WalMirror {
  public:
   // Both references must outlive it.
-  WalMirror(VolumeTree& tree, SqliteCommits& sqlite, InodeId inode, WalReader wal)
+  WalMirror(VolumeTree& tree, SqliteCommits& sqlite, InodeId inode, format::WalReader wal)
       : tree_(tree), sqlite_(sqlite), inode_(inode), read_wal_(std::move(wal)) {}
 
   // Without an index that it understands, each copy compares the whole file.
-  void set_index(WalReader index);
+  void set_index(format::WalReader index);
 
   // Notes what is published now. Returns whether that has changed since the last look.
   bool look();
@@ -36,16 +36,17 @@ class WalMirror {
 
  private:
   OrErrno<void> begin_generation();
-  OrErrno<bool> copy_some_frames(const WalLayout& layout);
-  OrErrno<void> store_frames(const WalLayout& layout, std::uint64_t at, std::string_view bytes);
+  OrErrno<bool> copy_some_frames(const format::WalLayout& layout);
+  OrErrno<void> store_frames(const format::WalLayout& layout, std::uint64_t at,
+                             std::string_view bytes);
   OrErrno<void> store(std::uint64_t at, std::string_view bytes, const WriteHints& hints = {});
   OrErrno<bool> copy_differences(const std::string& header);
 
   VolumeTree& tree_;
   SqliteCommits& sqlite_;
   const InodeId inode_;
-  const WalReader read_wal_;
-  WalReader read_index_;
+  const format::WalReader read_wal_;
+  format::WalReader read_index_;
 
   // As of the last look. `published_` is nullopt if the index does not tell.
   std::string index_header_;

@@ -9,14 +9,14 @@
 
 namespace quorate::volume {
 
-void WalMirrors::follow(InodeId inode, WalReader wal, WalReader index) {
+void WalMirrors::follow(InodeId inode, format::WalReader wal, format::WalReader index) {
   const MutexLock lock(mutex_);
   mirrors_.try_emplace(inode, tree_, sqlite_, inode, std::move(wal))
       .first->second.set_index(std::move(index));
   is_empty_ = false;
 }
 
-void WalMirrors::set_index(InodeId inode, WalReader index) {
+void WalMirrors::set_index(InodeId inode, format::WalReader index) {
   const MutexLock lock(mutex_);
   if (const auto found = mirrors_.find(inode); found != mirrors_.end())
     found->second.set_index(std::move(index));
@@ -35,7 +35,7 @@ bool WalMirrors::catch_up() {
   return !has_failed_ && accept(copy_news());
 }
 
-bool WalMirrors::copy_whole(InodeId inode, WalReader wal) {
+bool WalMirrors::copy_whole(InodeId inode, format::WalReader wal) {
   const MutexLock lock(mutex_);
   return !has_failed_ && accept(WalMirror(tree_, sqlite_, inode, std::move(wal)).copy_whole());
 }

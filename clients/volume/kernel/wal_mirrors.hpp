@@ -17,16 +17,16 @@ class WalMirrors {
   WalMirrors(VolumeTree& tree, SqliteCommits& sqlite) : tree_(tree), sqlite_(sqlite) {}
 
   // The file must be open for writing until unfollow(). `index` may be null.
-  void follow(InodeId inode, WalReader wal, WalReader index) EXCLUDES(mutex_);
+  void follow(InodeId inode, format::WalReader wal, format::WalReader index) EXCLUDES(mutex_);
   // Ignores a WAL that it does not follow.
-  void set_index(InodeId inode, WalReader index) EXCLUDES(mutex_);
+  void set_index(InodeId inode, format::WalReader index) EXCLUDES(mutex_);
   void unfollow(InodeId inode) EXCLUDES(mutex_);
 
   // Copies all commits up to one instant of the call. The application has seen them succeed, so a
   // failure ends the ownership. False means that nothing more will be committed.
   [[nodiscard]] bool catch_up() EXCLUDES(mutex_);
   // For a WAL that it does not follow. See WalMirror.
-  [[nodiscard]] bool copy_whole(InodeId inode, WalReader wal) EXCLUDES(mutex_);
+  [[nodiscard]] bool copy_whole(InodeId inode, format::WalReader wal) EXCLUDES(mutex_);
 
  private:
   OrErrno<void> copy_news() REQUIRES(mutex_);

@@ -10,9 +10,9 @@
 #include <string_view>
 #include <vector>
 
+#include "core/util/byte_ranges.hpp"
 #include "core/volumes/edit_script.hpp"
 #include "core/volumes/volume_rows.hpp"
-#include "engines/sqlite/pages/byte_ranges.hpp"
 
 namespace quorate::volume {
 

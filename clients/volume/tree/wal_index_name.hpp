@@ -24,7 +24,7 @@ inline std::optional<std::string_view> database_of_wal_index(std::string_view na
 
 inline bool is_in_wal_mode(std::string_view header) {
   constexpr std::size_t kReadVersionField = 19;
-  return header.size() >= kWalModeHeaderBytes && header.starts_with(kDatabaseMagic) &&
+  return header.size() >= kWalModeHeaderBytes && header.starts_with(format::kDatabaseMagic) &&
          header[kReadVersionField] == 2;
 }
 

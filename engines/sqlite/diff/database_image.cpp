@@ -4,7 +4,8 @@
 namespace quorate::diff {
 
 bool has_sqlite_magic(std::string_view first_bytes) {
-  return first_bytes.size() >= kHeaderBytes && first_bytes.starts_with(kDatabaseMagic);
+  return first_bytes.size() >= format::kHeaderBytes &&
+         first_bytes.starts_with(format::kDatabaseMagic);
 }
 
 DatabaseImage::DatabaseImage(PageSource& source, const Pulse& pulse)
@@ -21,19 +22,21 @@ DatabaseImage::DatabaseImage(PageSource& source, const Pulse& pulse)
   layout_ = layout_of(first, 0);
   if (layout_.page_bytes != first.size() || layout_.usable_bytes < kMinUsableBytes)
     throw UnreadableDatabase("its page size is not valid");
-  if (pages() == 0 || field_at(first, kChangeCounterField) != field_at(first, kValidForField))
+  if (pages() == 0 ||
+      format::field_at(first, kChangeCounterField) != format::field_at(first, kValidForField))
     layout_.pages = source.pages();
   if (pages() > source.pages()) throw UnreadableDatabase("it is incomplete");
   if (pages() > kMaxPages)
     throw UnreadableDatabase("it has more than " + std::to_string(kMaxPages) + " pages");
-  encoding_ = static_cast<StoredEncoding>(std::max(field_at(first, kEncodingField) & 3U, 1U) - 1);
-  user_version_ = static_cast<std::int32_t>(field_at(first, kUserVersionField));
+  encoding_ =
+      static_cast<StoredEncoding>(std::max(format::field_at(first, kEncodingField) & 3U, 1U) - 1);
+  user_version_ = static_cast<std::int32_t>(format::field_at(first, kUserVersionField));
 }
 
 std::uint32_t DatabaseImage::schema_cookie() const {
   std::string first;
   read(1, first);
-  return field_at(first, kSchemaCookieField);
+  return format::field_at(first, format::kSchemaCookieField);
 }
 
 void DatabaseImage::read(PageNumber page, std::string& bytes) const {

@@ -17,7 +17,7 @@ class FilePages final : public PageSource {
   void pin() {
     std::string first;
     file_.read(1, first);
-    pages_ = field_at(first, kPageCountField);
+    pages_ = format::field_at(first, format::kPageCountField);
   }
   void release() { file_.end_reading(); }
 

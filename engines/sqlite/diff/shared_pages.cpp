@@ -47,7 +47,7 @@ void SharedPages::find_changes(const DatabaseImage& before, const DatabaseImage&
     if (is_same_format && page <= after.pages()) {
       before.read(page, earlier);
       after.read(page, later);
-      const std::size_t start = page == 1 ? kHeaderBytes : 0;
+      const std::size_t start = page == 1 ? format::kHeaderBytes : 0;
       if (earlier.compare(start, earlier.size(), later, start) == 0) return;
     }
     for (; !has_changed(page); page = parents_[page]) set(page, Mark::changed);

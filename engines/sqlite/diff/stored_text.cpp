@@ -25,7 +25,7 @@ std::string text_from_stored(std::string stored, StoredEncoding encoding) {
   if (encoding == StoredEncoding::utf8) return stored;
   const auto unit_at = [&](std::size_t at) -> std::uint32_t {
     const auto unit =
-        static_cast<std::uint16_t>(at + 1 < stored.size() ? field_at(stored, at, 2) : 0);
+        static_cast<std::uint16_t>(at + 1 < stored.size() ? format::field_at(stored, at, 2) : 0);
     return encoding == StoredEncoding::utf16_big ? unit : std::byteswap(unit);
   };
   std::string text;

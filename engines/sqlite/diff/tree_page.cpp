@@ -28,11 +28,11 @@ TreePage::TreePage(const DatabaseImage& image, PageNumber number)
   constexpr std::uint32_t kLeafFlag = 8;
   image.read(number, bytes_);
   bytes_.resize(image.usable_bytes());
-  const std::size_t header = number == 1 ? kHeaderBytes : 0;
-  const std::uint32_t type = field_at(bytes_, header, 1);
+  const std::size_t header = number == 1 ? format::kHeaderBytes : 0;
+  const std::uint32_t type = format::field_at(bytes_, header, 1);
   is_leaf_ = (type & kLeafFlag) != 0;
   has_rowids_ = (type & ~kLeafFlag) == kTableType;
-  cells_ = field_at(bytes_, header + 3, 2);
+  cells_ = format::field_at(bytes_, header + 3, 2);
   offsets_ = header + 8 + (is_leaf_ ? 0 : kPageLinkBytes);
   expect(has_rowids_ || (type & ~kLeafFlag) == kIndexType);
   expect(offsets_ + 2 * cells_ <= bytes_.size());
@@ -43,14 +43,14 @@ void TreePage::expect(bool is_valid) const {
 }
 
 std::string_view TreePage::bytes_of_cell(std::size_t index) const {
-  const std::size_t offset = field_at(bytes_, offsets_ + 2 * index, 2);
+  const std::size_t offset = format::field_at(bytes_, offsets_ + 2 * index, 2);
   expect(offset >= offsets_ + 2 * cells_ && offset + kPageLinkBytes <= bytes_.size());
   return std::string_view(bytes_).substr(offset);
 }
 
 PageNumber TreePage::child(std::size_t index) const {
-  const PageNumber page = index == cells_ ? field_at(bytes_, offsets_ - kPageLinkBytes)
-                                          : field_at(bytes_of_cell(index), 0);
+  const PageNumber page = index == cells_ ? format::field_at(bytes_, offsets_ - kPageLinkBytes)
+                                          : format::field_at(bytes_of_cell(index), 0);
   expect(page > 1 && page <= last_page_);
   return page;
 }
@@ -68,7 +68,7 @@ TreeCell TreePage::row(std::size_t index) const {
     local = min_local + (cell.size - min_local) % (usable - kPageLinkBytes);
     if (local > max_local) local = min_local;
     expect(local + kPageLinkBytes <= rest.size() && cell.size / usable <= last_page_);
-    cell.overflow = field_at(rest, local);
+    cell.overflow = format::field_at(rest, local);
     expect(cell.overflow != 0);
   }
   expect(local <= rest.size());
@@ -80,7 +80,7 @@ std::string_view RecordBytes::take_some(std::uint64_t max_bytes) {
   if (max_bytes > left_) throw UnreadableDatabase("a row is cut short");
   if (ready_.empty()) {
     image_.read(next_, page_);
-    current_ = std::exchange(next_, field_at(page_, 0));
+    current_ = std::exchange(next_, format::field_at(page_, 0));
     ready_ = std::string_view(page_).substr(kPageLinkBytes, image_.usable_bytes() - kPageLinkBytes);
   }
   const std::string_view bytes = ready_.substr(0, max_bytes);

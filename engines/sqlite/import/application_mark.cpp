@@ -13,7 +13,7 @@ Result<void> write_header_field(const std::filesystem::path& file, std::size_t o
   const auto opened = system_disk().open(file, Disk::Access::write);
   if (!opened) return fail(opened);
   std::string bytes(size, '\0');
-  set_field(bytes, 0, size, value);
+  format::set_field(bytes, 0, size, value);
   return (*opened)->write(offset, bytes);
 }
 
@@ -22,16 +22,17 @@ Result<void> write_header_field(const std::filesystem::path& file, std::size_t o
 bool is_applications(const std::filesystem::path& file) {
   const auto opened = system_disk().open(file, Disk::Access::read);
   std::string header;
-  return opened && (*opened)->read(0, kHeaderBytes, header) && header.size() == kHeaderBytes &&
-         field_at(header, kSqliteVersionField) == kApplicationsSqlite;
+  return opened && (*opened)->read(0, format::kHeaderBytes, header) &&
+         header.size() == format::kHeaderBytes &&
+         format::field_at(header, format::kSqliteVersionField) == kApplicationsSqlite;
 }
 
 Result<void> mark_as_applications(const std::filesystem::path& file) {
-  return write_header_field(file, kSqliteVersionField, 4, kApplicationsSqlite);
+  return write_header_field(file, format::kSqliteVersionField, 4, kApplicationsSqlite);
 }
 
 Result<void> leave_write_ahead_log(const std::filesystem::path& file) {
-  return write_header_field(file, kJournalModeField, 2, kRollbackJournal);
+  return write_header_field(file, format::kJournalModeField, 2, format::kRollbackJournal);
 }
 
 }  // namespace quorate

@@ -9,8 +9,9 @@
 #include "core/storage/file.hpp"
 #include "core/storage/links.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
+#include "engines/sqlite/format/rollback_journal.hpp"
+#include "engines/sqlite/format/wal_layout.hpp"
 #include "engines/sqlite/pages/page_layout.hpp"
-#include "engines/sqlite/pages/wal_layout.hpp"
 
 namespace quorate {
 namespace {
@@ -36,6 +37,7 @@ class InspectedFile {
   const File file_;
 };
 
+// How much of a WAL is there. Checksums do not matter for that.
 struct WalSurvey {
   std::string salt;
   // The whole frames with that salt, and whether a part of another page follows them.
@@ -51,30 +53,30 @@ WalSurvey survey_wal_of(const std::filesystem::path& file, std::uint32_t page_by
   const std::uint64_t size = wal.size();
   WalSurvey survey{.salt = wal.read(16, 8)};
   std::set<PageNumber> pending;
-  for (std::uint64_t at = kWalHeaderBytes; at + kFrameHeaderBytes < size;
-       at += kFrameHeaderBytes + page_bytes) {
-    const std::string frame = wal.read(at, kFrameHeaderBytes);
-    if (frame.substr(8, 8) != survey.salt || field_at(frame, 0) == 0) break;
-    survey.ends_within_page = at + kFrameHeaderBytes + page_bytes > size;
+  for (std::uint64_t at = format::kWalHeaderBytes; at + format::kFrameHeaderBytes < size;
+       at += format::kFrameHeaderBytes + page_bytes) {
+    const std::string frame = wal.read(at, format::kFrameHeaderBytes);
+    if (frame.substr(8, 8) != survey.salt || format::field_at(frame, 0) == 0) break;
+    survey.ends_within_page = at + format::kFrameHeaderBytes + page_bytes > size;
     if (survey.ends_within_page) break;
     ++survey.frames;
-    pending.insert(field_at(frame, 0));
-    if (field_at(frame, kCommitMarkField) == 0) continue;
-    survey.page_count = field_at(frame, kCommitMarkField);
+    pending.insert(format::field_at(frame, 0));
+    if (format::field_at(frame, format::kCommitMarkField) == 0) continue;
+    survey.page_count = format::field_at(frame, format::kCommitMarkField);
     survey.committed_pages.merge(pending);
     pending.clear();
   }
   return survey;
 }
 
-// Returns an empty text unless the journal is hot.
-std::string hot_journal_header(const InspectedFile& journal) {
-  const std::string header = journal.read(0, 28);
-  return header.starts_with("\xd9\xd5\x05\xf9\x20\xa1\x63\xd7") ? header : "";
+std::optional<format::JournalHeader> hot_journal_header(const InspectedFile& journal) {
+  const std::string header = journal.read(0, format::kRollbackHeaderBytes);
+  return format::is_live_journal(header) ? std::optional(format::fields_of_journal(header))
+                                         : std::nullopt;
 }
 
 std::uint32_t little_endian_at(std::string_view bytes, std::size_t offset) {
-  return std::byteswap(field_at(bytes, offset));
+  return std::byteswap(format::field_at(bytes, offset));
 }
 
 // SQLite itself would accept a file of a few bytes as an empty database, and one with a newer
@@ -84,12 +86,12 @@ Result<void> check_header(std::string_view header, std::uint64_t size) {
   constexpr std::size_t kReadVersion = 19;
   constexpr char kWithLog = 2;
   if (size == 0) return fail(ErrorCode::corrupt, "It is empty.");
-  if (!header.starts_with(kDatabaseMagic.substr(0, size)))
+  if (!header.starts_with(format::kDatabaseMagic.substr(0, size)))
     return fail(ErrorCode::corrupt, "It is not a SQLite database.");
-  if (size < kHeaderBytes)
+  if (size < format::kHeaderBytes)
     return fail(ErrorCode::corrupt, "It is not a SQLite database: it is cut off in its header.");
   const std::uint32_t page_bytes = layout_of(header, 0).page_bytes;
-  if (page_bytes < 512 || !std::has_single_bit(page_bytes))
+  if (!format::is_page_size(page_bytes))
     return fail(ErrorCode::corrupt, "It is not a SQLite database: its page size is invalid.");
   if (header[kWriteVersion] > kWithLog || header[kReadVersion] > kWithLog)
     return fail(ErrorCode::corrupt, "It has a format that this version of SQLite does not know.");
@@ -100,12 +102,12 @@ Result<void> check_all_pages(const std::filesystem::path& file, std::string_view
                              std::uint64_t size) {
   PageLayout layout = layout_of(header, 0);
   // Before 3.7, SQLite kept no page count, and updated only the first of these two counters.
-  if (layout.pages == 0 || field_at(header, 24) != field_at(header, 92))
+  if (layout.pages == 0 || format::field_at(header, 24) != format::field_at(header, 92))
     layout.pages = static_cast<PageNumber>((size + layout.page_bytes - 1) / layout.page_bytes);
   // An interrupted commit or checkpoint has written the header before the pages that it counts.
-  if (const std::string hot = hot_journal_header(InspectedFile(file, "-journal")); !hot.empty())
-    layout.pages = static_cast<PageNumber>(std::uint64_t{field_at(hot, 16)} * field_at(hot, 24) /
-                                           layout.page_bytes);
+  if (const auto hot = hot_journal_header(InspectedFile(file, "-journal")))
+    layout.pages =
+        static_cast<PageNumber>(std::uint64_t{hot->pages} * hot->page_bytes / layout.page_bytes);
   if (size >= layout.file_bytes()) return {};
   const WalSurvey wal = survey_wal_of(file, layout.page_bytes);
   if (wal.page_count != 0) layout.pages = std::min(layout.pages, wal.page_count);
@@ -124,7 +126,7 @@ Result<void> check_all_pages(const std::filesystem::path& file, std::string_view
 Result<void> check_whole_file(const std::filesystem::path& file) {
   return guarded([&file]() -> Result<void> {
     const InspectedFile database(file);
-    const std::string header = database.read(0, kHeaderBytes);
+    const std::string header = database.read(0, format::kHeaderBytes);
     if (auto known = check_header(header, database.size()); !known) return known;
     return check_all_pages(file, header, database.size());
   });
@@ -133,15 +135,14 @@ Result<void> check_whole_file(const std::filesystem::path& file) {
 Result<void> check_whole_journal(const std::filesystem::path& file) {
   return guarded([&file]() -> Result<void> {
     const InspectedFile journal(file, "-journal");
-    if (const std::string hot = hot_journal_header(journal); !hot.empty()) {
-      // The highest count stands for as many records as there are. Each is a page and 8 bytes.
-      const std::uint64_t records = field_at(hot, 8) == UINT32_MAX ? 0 : field_at(hot, 8);
-      const std::uint64_t end = field_at(hot, 20) + (records * (field_at(hot, 24) + 8UL));
-      if (journal.size() < std::max(end, hot.size()))
+    if (const auto hot = hot_journal_header(journal)) {
+      const std::uint64_t records = hot->records == UINT32_MAX ? 0 : hot->records;
+      const std::uint64_t end = hot->sector_bytes + (records * hot->record_bytes());
+      if (journal.size() < std::max(end, format::kRollbackHeaderBytes))
         return fail(ErrorCode::corrupt,
                     "Its -journal file is cut off. Copy both again from their source.");
     }
-    const PageLayout layout = layout_of(InspectedFile(file).read(0, kHeaderBytes), 0);
+    const PageLayout layout = layout_of(InspectedFile(file).read(0, format::kHeaderBytes), 0);
     const WalSurvey wal = survey_wal_of(file, layout.page_bytes);
     // The WAL index has the number of committed frames, and their salt.
     const std::string index = InspectedFile(file, "-shm").read(0, 40);
@@ -156,7 +157,7 @@ Result<void> check_whole_journal(const std::filesystem::path& file) {
 Result<void> check_no_cksumvfs(const std::filesystem::path& file) {
   return guarded([&file]() -> Result<void> {
     const InspectedFile database(file);
-    const PageLayout layout = layout_of(database.read(0, kHeaderBytes), 0);
+    const PageLayout layout = layout_of(database.read(0, format::kHeaderBytes), 0);
     if (layout.page_bytes - layout.usable_bytes != 8) return {};
     const std::string page = database.read(0, layout.page_bytes);
     std::uint32_t first = 0;

@@ -23,7 +23,7 @@ bool belongs_to_state(const fs::path& file) {
   try {
     StateDatabase state(state_file_of(file), StateDatabase::Access::read);
     std::string id(sizeof(std::uint64_t), '\0');
-    set_field(id, 0, id.size(), state.id());
+    format::set_field(id, 0, id.size(), state.id());
     std::string page;
     PageFile(file, PageFile::Access::read).read(state.checkpoint().own_page, page);
     return page.contains(id);

@@ -25,8 +25,8 @@ std::string read_header(const fs::path& file) {
   }
   const auto opened = system_disk().open(file, Disk::Access::read);
   throw_if_failed(opened);
-  throw_if_failed((*opened)->read(0, kHeaderBytes, page));
-  page.resize(kHeaderBytes);
+  throw_if_failed((*opened)->read(0, format::kHeaderBytes, page));
+  page.resize(format::kHeaderBytes);
   return page;
 }
 

@@ -117,20 +117,22 @@ class Input {
       : file_(open_file(path, Disk::Access::read)), size_(file_->size().value_or(0)) {}
 
   PageLayout layout(PageNumber own_page) {
-    const PageLayout layout = layout_of(bytes_at(0, kHeaderBytes), own_page);
+    const PageLayout layout = layout_of(bytes_at(0, format::kHeaderBytes), own_page);
     if (layout.page_bytes < 512 || layout.pages == 0 || own_page == 1 || own_page > layout.pages)
       throw_damage("its header is wrong");
     return layout;
   }
 
-  std::string header() { return std::string(bytes_at(0, kHeaderBytes)); }
+  std::string header() { return std::string(bytes_at(0, format::kHeaderBytes)); }
   // Valid until something else is read.
   std::string_view adopter(const PageLayout& layout) {
     return bytes_at(layout.file_bytes(), kAdopterBytes);
   }
 
   // Of the SQLite that wrote the file last.
-  std::uint32_t sqlite_version() { return field_at(bytes_at(kSqliteVersionField, 4), 0); }
+  std::uint32_t sqlite_version() {
+    return format::field_at(bytes_at(format::kSqliteVersionField, 4), 0);
+  }
 
   Checksums checksums(const PageLayout& layout) {
     Checksums checksums;

@@ -123,12 +123,14 @@ bool Draft::has_new_schema() {
   if (!open_.contains(1)) return false;
   read_shelved(1, before_);
   read(1, after_);
-  return field_at(before_, kSchemaCookieField) != field_at(after_, kSchemaCookieField);
+  return format::field_at(before_, format::kSchemaCookieField) !=
+         format::field_at(after_, format::kSchemaCookieField);
 }
 
 void Draft::shelve() {
   if (open_.contains(1)) read(1, before_);
-  truncate(open_.contains(1) ? field_at(before_, kPageCountField) : pages_with_shelf_);
+  truncate(open_.contains(1) ? format::field_at(before_, format::kPageCountField)
+                             : pages_with_shelf_);
   pages_with_shelf_ = pages_;
   cut(shelf_, pages_);
   if (shelf_.empty()) return shelf_.swap(open_);

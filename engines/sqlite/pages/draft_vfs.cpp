@@ -81,7 +81,7 @@ int DraftVfs::read_database(char* out, std::size_t size, std::uint64_t at) {
   const std::uint32_t page_bytes = draft_.layout().page_bytes;
   const auto page = static_cast<PageNumber>(at / page_bytes + 1);
   draft_.read(page, bytes_);
-  if (page == 1) set_field(bytes_, kJournalModeField, 2, kRollbackJournal);
+  if (page == 1) format::set_field(bytes_, format::kJournalModeField, 2, format::kRollbackJournal);
   // Before SQLite knows the size of a page, it may ask for more.
   const std::size_t copied = bytes_.copy(out, size, at % page_bytes);
   std::memset(out + copied, 0, size - copied);

@@ -73,7 +73,7 @@ int GatheredFrames::write(std::string_view bytes, sqlite3_int64 at) {
     at_ = at;
   }
   gathered_ += bytes;
-  const WalWrite received{.at = static_cast<std::uint64_t>(at), .bytes = bytes};
+  const format::WalWrite received{.at = static_cast<std::uint64_t>(at), .bytes = bytes};
   received_.add(received.range());
   if (!marked_) marked_ = layout_.commit_frame_in(received);
   return marked_ && received_.has_all(layout_.all_of(*marked_)) ? flush() : SQLITE_OK;

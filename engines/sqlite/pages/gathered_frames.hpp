@@ -9,7 +9,7 @@
 #include <optional>
 #include <string>
 
-#include "engines/sqlite/pages/wal_layout.hpp"
+#include "engines/sqlite/format/wal_layout.hpp"
 
 namespace quorate {
 
@@ -46,7 +46,7 @@ class GatheredFrames {
   Methods methods_{};
   // Where the gathered bytes belong.
   sqlite3_int64 at_ = 0;
-  WalLayout layout_;
+  format::WalLayout layout_;
   ByteRanges received_;
   // The first frame that was marked as a commit.
   std::optional<std::uint64_t> marked_;

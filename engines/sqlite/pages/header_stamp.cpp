@@ -11,7 +11,7 @@ constexpr std::size_t kStampedDigestField = kHeaderStampField + 8;
 constexpr std::size_t kStampedIdField = kHeaderStampField + 16;
 
 std::uint64_t wide_field_at(std::string_view page, std::size_t offset) {
-  return std::uint64_t{field_at(page, offset)} << 32 | field_at(page, offset + 4);
+  return std::uint64_t{format::field_at(page, offset)} << 32 | format::field_at(page, offset + 4);
 }
 
 // There is no room for a checksum of its own, so the state's id is stored XORed with it.
@@ -28,9 +28,10 @@ std::uint64_t new_state_id(const PageLayout& layout) {
 }
 
 void put_header_stamp(std::string& first_page, const OwnRow& row) {
-  set_field(first_page, kStampedIndexField, 8, row.progress.applied.index);
-  set_field(first_page, kStampedDigestField, 8, row.pages_digest);
-  set_field(first_page, kStampedIdField, 4, row.state_id ^ checksum_of_header_stamp(first_page));
+  format::set_field(first_page, kStampedIndexField, 8, row.progress.applied.index);
+  format::set_field(first_page, kStampedDigestField, 8, row.pages_digest);
+  format::set_field(first_page, kStampedIdField, 4,
+                    row.state_id ^ checksum_of_header_stamp(first_page));
 }
 
 std::optional<OwnRow> load_header_stamp(std::string_view first_page) {
@@ -39,7 +40,8 @@ std::optional<OwnRow> load_header_stamp(std::string_view first_page) {
   OwnRow row;
   row.progress.applied.index = index_in_header(first_page);
   row.pages_digest = wide_field_at(first_page, kStampedDigestField);
-  row.state_id = field_at(first_page, kStampedIdField) ^ checksum_of_header_stamp(first_page);
+  row.state_id =
+      format::field_at(first_page, kStampedIdField) ^ checksum_of_header_stamp(first_page);
   row.format = ClusterFormat::databases;
   return row;
 }
@@ -66,15 +68,15 @@ std::string empty_first_page() {
   constexpr std::uint32_t kPayloadFractions = 0x40'20'20;
   constexpr std::uint32_t kSchemaFormat = 4;
   constexpr std::uint32_t kUtf8 = 1;
-  std::string page(kDatabaseMagic);
-  page.resize(kHeaderBytes);
+  std::string page(format::kDatabaseMagic);
+  page.resize(format::kHeaderBytes);
   page += empty_leaf({.page_bytes = kNewPageBytes, .usable_bytes = kNewPageBytes});
   page.resize(kNewPageBytes);
-  set_field(page, 16, 2, kNewPageBytes);
-  set_field(page, 21, 3, kPayloadFractions);
-  set_field(page, kPageCountField, 4, 1);
-  set_field(page, 44, 4, kSchemaFormat);
-  set_field(page, 56, 4, kUtf8);
+  format::set_field(page, 16, 2, kNewPageBytes);
+  format::set_field(page, 21, 3, kPayloadFractions);
+  format::set_field(page, format::kPageCountField, 4, 1);
+  format::set_field(page, 44, 4, kSchemaFormat);
+  format::set_field(page, 56, 4, kUtf8);
   clear_local_fields(page);
   return page;
 }

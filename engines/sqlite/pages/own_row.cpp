@@ -51,7 +51,7 @@ class Record {
     constexpr char kEightBytes = 6;
     types_ += kEightBytes;
     values_.append(8, '\0');
-    set_field(values_, values_.size() - 8, 8, number);
+    format::set_field(values_, values_.size() - 8, 8, number);
   }
   std::uint64_t checksum() const { return checksum_of(0, types_) + checksum_of(1, values_); }
   // The header is short enough for its length to take one byte.
@@ -157,9 +157,9 @@ std::string own_page_with(const OwnRow& row, const PageLayout& layout) {
   const std::size_t start = layout.usable_bytes - cell.size();
   page.replace(start, cell.size(), cell);
   // The number of cells, where they begin, and where the first one is.
-  set_field(page, 3, 2, 1);
-  set_field(page, 5, 2, start);
-  set_field(page, 8, 2, start);
+  format::set_field(page, 3, 2, 1);
+  format::set_field(page, 5, 2, start);
+  format::set_field(page, 8, 2, start);
   return page;
 }
 

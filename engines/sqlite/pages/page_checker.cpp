@@ -91,8 +91,8 @@ bool PageChecker::check_in_log(std::span<char> bytes, std::uint64_t at) {
 }
 
 bool PageChecker::stamp(std::span<char> frame) {
-  const PageNumber page = field_at({frame.data(), frame.size()}, 0);
-  const std::span<char> bytes = frame.subspan(kFrameHeaderBytes);
+  const PageNumber page = format::field_at({frame.data(), frame.size()}, 0);
+  const std::span<char> bytes = frame.subspan(format::kFrameHeaderBytes);
   if (page == 0 || (page == 1 && bytes[kReservedBytesField] != kStampBytes)) return false;
   if (!commits_before_) commits_before_ = index_word(kCommitsWord);
   ledger_.expect(page, stamp_page(page, bytes));

@@ -11,8 +11,8 @@
 #include <string>
 #include <vector>
 
+#include "engines/sqlite/format/wal_layout.hpp"
 #include "engines/sqlite/pages/checked_vfs.hpp"
-#include "engines/sqlite/pages/wal_layout.hpp"
 
 namespace quorate {
 
@@ -53,7 +53,7 @@ class PageChecker {
   PageLedger::Reader reader_;
   std::vector<const volatile std::uint32_t*> regions_;
   // Known once a page has been read.
-  WalLayout layout_;
+  format::WalLayout layout_;
   // What the transaction has written to the WAL, and which parts of pages still await their stamp.
   ByteRanges written_;
   ByteRanges unstamped_;

@@ -7,30 +7,19 @@
 
 namespace quorate {
 
-std::uint32_t field_at(std::string_view page, std::size_t offset, std::size_t bytes) {
-  std::uint32_t value = 0;
-  for (const char byte : page.substr(offset, bytes))
-    value = value << 8 | static_cast<unsigned char>(byte);
-  return value;
-}
-
-void set_field(std::string& page, std::size_t offset, std::size_t bytes, std::uint64_t value) {
-  for (std::size_t i = bytes; i-- > 0; value >>= 8) page[offset + i] = static_cast<char>(value);
-}
-
 PageLayout layout_of(std::string_view first_page, PageNumber own_page) {
-  const std::uint32_t size = field_at(first_page, 16, 2);
+  const std::uint32_t size = format::field_at(first_page, 16, 2);
   const std::uint32_t page_bytes = size == 1 ? 65'536 : size;
   return {.page_bytes = page_bytes,
-          .usable_bytes = page_bytes - field_at(first_page, 20, 1),
-          .pages = field_at(first_page, kPageCountField),
+          .usable_bytes = page_bytes - format::field_at(first_page, 20, 1),
+          .pages = format::field_at(first_page, format::kPageCountField),
           .own_page = own_page};
 }
 
 void clear_local_fields(std::string& first_page) {
-  set_field(first_page, kJournalModeField, 2, kWriteAheadLog);
-  set_field(first_page, 24, 4, 0);
-  set_field(first_page, 92, 8, 0);
+  format::set_field(first_page, format::kJournalModeField, 2, format::kWriteAheadLog);
+  format::set_field(first_page, 24, 4, 0);
+  format::set_field(first_page, 92, 8, 0);
 }
 
 std::string empty_leaf(const PageLayout& layout) {
@@ -38,7 +27,7 @@ std::string empty_leaf(const PageLayout& layout) {
   std::string page(layout.page_bytes, '\0');
   page[0] = kTableLeaf;
   // Where the cells begin.
-  set_field(page, 5, 2, layout.usable_bytes);
+  format::set_field(page, 5, 2, layout.usable_bytes);
   return page;
 }
 

@@ -9,11 +9,9 @@
 #include <string_view>
 
 #include "core/storage/database_policy.hpp"
+#include "engines/sqlite/format/database_header.hpp"
 
 namespace quorate {
-
-// The first page is 1.
-using PageNumber = std::uint32_t;
 
 struct PageLayout {
   std::uint32_t page_bytes = 0;
@@ -31,29 +29,13 @@ struct PageLayout {
   std::uint64_t file_bytes() const { return std::uint64_t{pages} * page_bytes; }
 };
 
-// Page 1 begins with this.
-inline constexpr std::string_view kDatabaseMagic("SQLite format 3\0", 16);
-
-// Offsets of fields in page 1.
-inline constexpr std::size_t kJournalModeField = 18;
-inline constexpr std::size_t kPageCountField = 28;
-inline constexpr std::size_t kSchemaCookieField = 40;
+// Where page 1 has the stamp, in bytes that SQLite reserves.
 inline constexpr std::size_t kHeaderStampField = 72;
-inline constexpr std::size_t kSqliteVersionField = 96;
 inline constexpr std::size_t kHeaderStampBytes = 20;
-inline constexpr std::size_t kHeaderBytes = 100;
-
-// Values of the two bytes of kJournalModeField.
-inline constexpr std::uint16_t kRollbackJournal = 0x0101;
-inline constexpr std::uint16_t kWriteAheadLog = 0x0202;
 
 // In place of a version of SQLite: an application's own has computed the indexes, through a mount.
 // Nothing may rebuild them. A file has it in kSqliteVersionField.
 inline constexpr std::uint32_t kApplicationsSqlite = 1;
-
-// Read and write a big-endian integer.
-std::uint32_t field_at(std::string_view page, std::size_t offset, std::size_t bytes = 4);
-void set_field(std::string& page, std::size_t offset, std::size_t bytes, std::uint64_t value);
 
 // Returns the layout that page 1 describes.
 PageLayout layout_of(std::string_view first_page, PageNumber own_page);

@@ -32,7 +32,8 @@ void PageWriter::hold(std::string_view changes, PageChangesReader& change, bool 
 bool PageWriter::changes_schema() {
   if (!held_ || held_->first_page.empty()) return false;
   file_.read(1, page_);
-  return field_at(page_, kSchemaCookieField) != field_at(held_->first_page, kSchemaCookieField);
+  return format::field_at(page_, format::kSchemaCookieField) !=
+         format::field_at(held_->first_page, format::kSchemaCookieField);
 }
 
 void PageWriter::write_page(const PageChangesReader& change) {

@@ -16,9 +16,9 @@
 #include "core/storage/space_reserve.hpp"
 #include "engines/sqlite/base/paced_file.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
+#include "engines/sqlite/format/wal_layout.hpp"
 #include "engines/sqlite/pages/page_file.hpp"
 #include "engines/sqlite/pages/wal_index.hpp"
-#include "engines/sqlite/pages/wal_layout.hpp"
 
 namespace quorate {
 namespace {
@@ -31,7 +31,7 @@ constexpr int kLittlePages = 256;
 // 64 MiB in one transaction.
 constexpr int kHugePages = 16'000;
 constexpr std::uint64_t kWritebackBytes = 512UL * 1024;
-constexpr std::uint64_t kUsualFrameBytes = kFrameHeaderBytes + 4'096;
+constexpr std::uint64_t kUsualFrameBytes = format::kFrameHeaderBytes + 4'096;
 // The field nPage in the header of the log's index.
 constexpr std::size_t kDatabasePages = 5;
 constexpr int kRestartBusyTimeoutMs = 100;
@@ -76,7 +76,8 @@ Result<int> copy_log(const std::filesystem::path& file) {
 WriteAheadLog::WriteAheadLog(SQLite::Database& connection, const WalFootprint& footprint)
     : connection_(connection),
       footprint_(footprint),
-      frame_bytes_(kFrameHeaderBytes + connection.execAndGet("PRAGMA page_size").getInt64()),
+      frame_bytes_(format::kFrameHeaderBytes +
+                   connection.execAndGet("PRAGMA page_size").getInt64()),
       database_(connection.getFilename()),
       writeback_(kWritebackBytes),
       checkpoint_at_(limit_ / 2),
@@ -96,7 +97,8 @@ bool WriteAheadLog::make_room(std::int64_t database_pages) {
   if (std::exchange(lacks_room_, false) && copying_.valid()) copying_.wait();
   if (database_pages == roomy_pages_ && database_pages == this->database_pages()) return true;
   roomy_pages_ = 0;
-  auto size = static_cast<sqlite3_int64>(database_pages * (frame_bytes_ - kFrameHeaderBytes));
+  auto size =
+      static_cast<sqlite3_int64>(database_pages * (frame_bytes_ - format::kFrameHeaderBytes));
   std::error_code unknown;
   const std::uintmax_t found = std::filesystem::file_size(database_, unknown);
   const std::int64_t allocated = unknown ? 0 : static_cast<std::int64_t>(found);

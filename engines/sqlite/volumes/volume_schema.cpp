@@ -60,14 +60,14 @@ bool has_exact_schema(SQLite::Database& database, int version) {
 }  // namespace
 
 bool has_volume_mark(std::string_view first_page) {
-  return first_page.size() >= kHeaderBytes &&
-         field_at(first_page, kApplicationIdField) == kVolumeMark;
+  return first_page.size() >= format::kHeaderBytes &&
+         format::field_at(first_page, kApplicationIdField) == kVolumeMark;
 }
 
 bool is_volume_file(const std::filesystem::path& file) {
   const auto opened = system_disk().open(file, Disk::Access::read);
   std::string header;
-  return opened && (*opened)->read(0, kHeaderBytes, header) && has_volume_mark(header);
+  return opened && (*opened)->read(0, format::kHeaderBytes, header) && has_volume_mark(header);
 }
 
 Result<void> check_complete_volume(const std::filesystem::path& file) try {

@@ -56,11 +56,14 @@ Result<void> PageIntake::take_first_page(std::string& bytes, const PrepareLimits
   draft_.read(1, former);
   if (bytes.compare(0, kFixedBytes, former, 0, kFixedBytes) != 0)
     return malformed_pages("page 1 has another format, page size or number of reserved bytes");
-  if (field_at(bytes, kEncodingField) > 1) return malformed_pages("the text is not in UTF-8");
+  if (format::field_at(bytes, kEncodingField) > 1)
+    return malformed_pages("the text is not in UTF-8");
   // PRAGMA writable_schema does not change the cookie.
-  has_new_schema_ = field_at(bytes, kSchemaCookieField) != field_at(former, kSchemaCookieField) ||
-                    bytes.compare(kHeaderBytes, bytes.size(), former, kHeaderBytes) != 0;
-  page_count_ = field_at(bytes, kPageCountField);
+  has_new_schema_ =
+      format::field_at(bytes, format::kSchemaCookieField) !=
+          format::field_at(former, format::kSchemaCookieField) ||
+      bytes.compare(format::kHeaderBytes, bytes.size(), former, format::kHeaderBytes) != 0;
+  page_count_ = format::field_at(bytes, format::kPageCountField);
   if (page_count_ <= layout.pages ||
       std::uint64_t{page_count_ - layout.pages} * layout.page_bytes <= limits.growth_bytes)
     return {};

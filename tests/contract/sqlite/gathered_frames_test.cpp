@@ -121,7 +121,7 @@ TEST_CASE("sqlite: a commit with gathered frames survives a crash, unless a writ
 class ShuffledWal {
  public:
   ShuffledWal(SQLite::Database& database, std::uint64_t seed)
-      : writes_(seed, [this](const WalWrite& piece) {
+      : writes_(seed, [this](const format::WalWrite& piece) {
           return below_->xWrite(file_, piece.bytes.data(), static_cast<int>(piece.bytes.size()),
                                 static_cast<sqlite3_int64>(piece.at)) == SQLITE_OK;
         }) {
@@ -131,7 +131,7 @@ class ShuffledWal {
     below_ = std::exchange(file_->pMethods, &methods_);
     methods_ = *below_;
     methods_.xWrite = [](sqlite3_file*, const void* bytes, int size, sqlite3_int64 at) {
-      const WalWrite write{
+      const format::WalWrite write{
           .at = static_cast<std::uint64_t>(at),
           .bytes = {static_cast<const char*>(bytes), static_cast<std::size_t>(size)}};
       return self->below([&] { return self->writes_.write(write) ? SQLITE_OK : SQLITE_IOERR; });

@@ -10,23 +10,23 @@
 #include <utility>
 #include <vector>
 
+#include "engines/sqlite/format/wal_layout.hpp"
 #include "engines/sqlite/pages/page_layout.hpp"
-#include "engines/sqlite/pages/wal_layout.hpp"
 
 namespace quorate::testing {
 
 class ShuffledWrites {
  public:
   // It returns false if the write has failed, and so do the members.
-  using Sink = std::function<bool(const WalWrite&)>;
+  using Sink = std::function<bool(const format::WalWrite&)>;
 
   ShuffledWrites(std::uint64_t seed, Sink sink) : random_(seed), sink_(std::move(sink)) {}
 
-  bool write(const WalWrite& write) {
-    const bool is_header = write.bytes.size() == kFrameHeaderBytes;
-    const bool marks = is_header && field_at(write.bytes, kCommitMarkField) != 0;
+  bool write(const format::WalWrite& write) {
+    const bool is_header = write.bytes.size() == format::kFrameHeaderBytes;
+    const bool marks = is_header && format::field_at(write.bytes, format::kCommitMarkField) != 0;
     // Without a checksum, nothing could tell that an earlier page is yet to be overwritten.
-    const bool stays_last = marks && field_at(write.bytes, kFrameMeaningBytes) == 0;
+    const bool stays_last = marks && format::field_at(write.bytes, format::kFrameMeaningBytes) == 0;
     if ((write.at == 0 || stays_last || held_.contains(write.at)) && !flush()) return false;
     held_[write.at] = write.bytes;
     if (is_ending_ || write.at == 0) return flush();

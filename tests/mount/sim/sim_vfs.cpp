@@ -76,8 +76,9 @@ int read_file(sqlite3_file* file, void* data, int size, sqlite3_int64 at) {
 
 int write_file(sqlite3_file* file, const void* data, int size, sqlite3_int64 at) {
   const MountedFile& self = MountedFile::of(file);
-  const WalWrite write{.at = static_cast<std::uint64_t>(at),
-                       .bytes = {static_cast<const char*>(data), static_cast<std::size_t>(size)}};
+  const format::WalWrite write{
+      .at = static_cast<std::uint64_t>(at),
+      .bytes = {static_cast<const char*>(data), static_cast<std::size_t>(size)}};
   if (self.is_shuffled() ? !self.client->shuffled->write(write) : !self.write(at, write.bytes))
     return SQLITE_IOERR_WRITE;
   if (self.part == Part::database && std::exchange(self.client->mount.has_stray_write, false))
@@ -178,7 +179,7 @@ int open_file(sqlite3_vfs*, const char* name, sqlite3_file* file, int flags, int
                            .part = is_database ? Part::database : Part::wal,
                            .has_wal_index = false};
   if (!is_database && client.shuffles_writes) {
-    client.shuffled.emplace(random().next(), [file](const WalWrite& piece) {
+    client.shuffled.emplace(random().next(), [file](const format::WalWrite& piece) {
       return MountedFile::of(file).write(piece.at, piece.bytes);
     });
   }

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "clients/volume/kernel/wal_file.hpp"
+#include "engines/sqlite/format/wal_file.hpp"
 
 namespace quorate::volume::simulation {
 
@@ -12,14 +12,14 @@ namespace {
 
 // Returns the page of the last commit that a recovery finds, unless the database has it.
 std::string recovered_page(const std::string& bytes, const std::string& database) {
-  const auto wal = WalFile::parse(bytes, [&bytes](std::uint64_t at, std::size_t size) {
+  const auto wal = format::WalFile::parse(bytes, [&bytes](std::uint64_t at, std::size_t size) {
     return OrErrno<std::string>(bytes.substr(std::min(at, bytes.size()), size));
   });
   std::string page;
   for (std::uint64_t number = 0; wal; ++number) {
     const std::string frame = wal->frame(number);
-    if (field_at(frame, 0) == 0 || !wal->is_valid(wal->header_before(number), frame)) break;
-    if (has_commit_mark(frame)) page = frame.substr(kFrameHeaderBytes);
+    if (format::field_at(frame, 0) == 0 || !wal->is_valid(wal->header_before(number), frame)) break;
+    if (format::has_commit_mark(frame)) page = frame.substr(format::kFrameHeaderBytes);
   }
   return page == database ? "" : page;
 }
@@ -66,7 +66,7 @@ OrErrno<std::array<ModelFiles, kThreads>> read_model(VolumeTree& tree) {
     for (const auto& [name, file] : own) {
       if (name.ends_with("-passed.db-wal"))
         file->bytes =
-            recovered_page(file->bytes, own.at(std::string(database_of_wal(name)))->bytes);
+            recovered_page(file->bytes, own.at(std::string(format::database_of_wal(name)))->bytes);
     }
   }
   return model;

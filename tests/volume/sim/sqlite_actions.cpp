@@ -4,13 +4,13 @@
 #include <map>
 #include <utility>
 
-#include "clients/volume/kernel/rollback_journal.hpp"
-#include "engines/sqlite/pages/wal_format.hpp"
+#include "engines/sqlite/format/rollback_journal.hpp"
+#include "engines/sqlite/format/wal_format.hpp"
 
 namespace quorate::volume::simulation {
 namespace {
 
-constexpr WalLayout kSimulatedWal{.page_bytes = 4'096};
+constexpr format::WalLayout kSimulatedWal{.page_bytes = 4'096};
 
 std::string big_endian_words(const std::vector<std::uint32_t>& words) {
   std::string bytes;
@@ -36,8 +36,8 @@ std::string new_wal_header() {
 // Changes a few bytes of the database's first pages. Returns them, by their offsets.
 std::map<std::size_t, std::string> write_frames(Worker& worker, Worker::OpenFile& wal,
                                                 std::string database, bool ends_blank) {
-  const std::string header = wal.model->bytes.substr(0, kWalHeaderBytes);
-  std::string valid = header.substr(kWalHeaderBytes - kFrameHeaderBytes);
+  const std::string header = wal.model->bytes.substr(0, format::kWalHeaderBytes);
+  std::string valid = header.substr(format::kWalHeaderBytes - format::kFrameHeaderBytes);
   database += noise(3UL * kSimulatedWal.page_bytes);
   std::map<std::size_t, std::string> pages;
   const auto frames = static_cast<std::uint32_t>(random().between(1, 3));
@@ -48,7 +48,7 @@ std::map<std::size_t, std::string> write_frames(Worker& worker, Worker::OpenFile
     const std::size_t home = std::size_t{number - 1} * kSimulatedWal.page_bytes;
     database.replace(home + random().between(0, 4'000), 20, noise(20));
     const std::string& page = pages[home] = database.substr(home, kSimulatedWal.page_bytes);
-    valid = mount::valid_frame_header(header, valid, std::string(blank).append(page));
+    valid = format::valid_frame_header(header, valid, std::string(blank).append(page));
     worker.write(wal, kSimulatedWal.offset_of(frame), is_commit && ends_blank ? blank : valid);
     wal.model->write(kSimulatedWal.offset_of(frame), valid);
     worker.write(wal, kSimulatedWal.page_of(frame).begin, page);
@@ -87,7 +87,7 @@ void name_super_journal(Worker& worker, Worker::OpenFile& journal) {
   const std::string path = "/elsewhere/first.db-mj0123459AB";
   const std::string trailer = path +
                               big_endian_words({static_cast<std::uint32_t>(path.size()), 0}) +
-                              std::string(kRollbackMagic);
+                              std::string(format::kRollbackMagic);
   const std::size_t offset = journal.model->bytes.size() - trailer.size();
   journal.model->write(offset, trailer);
   journal.model->bytes.back() = '\0';
@@ -133,15 +133,16 @@ class PassedDatabase {
     if (wal_.model->bytes.empty()) {
       publish(0);
       worker_.call([this] { backing_->write(0, new_wal_header()); });
-      valid_ = backing_->bytes.substr(kWalHeaderBytes - kFrameHeaderBytes, kFrameHeaderBytes);
+      valid_ = backing_->bytes.substr(format::kWalHeaderBytes - format::kFrameHeaderBytes,
+                                      format::kFrameHeaderBytes);
     }
     std::string page = noise(kSimulatedWal.page_bytes);
     const auto end = frames_ + static_cast<std::uint32_t>(random().between(1, 3));
     for (std::uint32_t frame = frames_; frame < end; ++frame) {
       page.replace(random().between(0, 4'000), 20, noise(20));
       const std::string blank = big_endian_words({1, frame + 1 == end ? 1U : 0U, 0, 0, 0, 0});
-      valid_ = mount::valid_frame_header(backing_->bytes.substr(0, kWalHeaderBytes), valid_,
-                                         blank + page);
+      valid_ = format::valid_frame_header(backing_->bytes.substr(0, format::kWalHeaderBytes),
+                                          valid_, blank + page);
       const std::string bytes = (random().chance(100) ? blank : valid_) + page;
       worker_.call([&] { backing_->write(kSimulatedWal.offset_of(frame), bytes); });
     }

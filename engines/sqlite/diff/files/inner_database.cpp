@@ -6,7 +6,7 @@
 #include <iterator>
 #include <utility>
 
-#include "engines/sqlite/pages/wal_format.hpp"
+#include "engines/sqlite/format/wal_format.hpp"
 
 namespace quorate::diff {
 
@@ -19,7 +19,7 @@ bool is_side_file(VolumeImage& image, const PathEnd& name) {
   if (without_journal_suffix(name.name) == name.name && !name.name.ends_with("-shm")) return false;
   const InodeRow file = image.find(name);
   if (!S_ISREG(file.mode)) return false;
-  const std::string header = image.read(file, 0, kWalHeaderBytes);
+  const std::string header = image.read(file, 0, format::kWalHeaderBytes);
   const InodeRow database = image.find({name.directory, name.name.substr(0, name.name.rfind('-'))});
   constexpr std::string_view kIndexVersion = "\x18\xE2\x2D";
   const bool is_blank = header.substr(0, 8).find_first_not_of('\0') == std::string::npos;
@@ -37,8 +37,8 @@ InnerDatabase::InnerDatabase(VolumeImage& image, const PathEnd& name)
     page_bytes_ = journal_->page_bytes;
     return;
   }
-  const std::string header = image.read(file_, 0, kHeaderBytes);
-  if (!has_sqlite_magic(header) || !is_page_size(layout_of(header, 0).page_bytes)) return;
+  const std::string header = image.read(file_, 0, format::kHeaderBytes);
+  if (!has_sqlite_magic(header) || !format::is_page_size(layout_of(header, 0).page_bytes)) return;
   side_file_ = image.find({name.directory, name.name + "-wal"});
   wal_ = WalScan::begin(image, side_file_);
   page_bytes_ = wal_ ? wal_->page_bytes() : layout_of(header, 0).page_bytes;
@@ -48,9 +48,9 @@ std::optional<std::uint32_t> InnerDatabase::bare_change_counter() const {
   constexpr std::size_t kWriteVersionField = 18;
   constexpr std::size_t kCounterField = 24;
   if (!is_sqlite() || journal_) return std::nullopt;
-  const std::string header = image_->read(file_, 0, kHeaderBytes);
-  if (header.size() != kHeaderBytes || header[kWriteVersionField] != 1) return std::nullopt;
-  return field_at(header, kCounterField);
+  const std::string header = image_->read(file_, 0, format::kHeaderBytes);
+  if (header.size() != format::kHeaderBytes || header[kWriteVersionField] != 1) return std::nullopt;
+  return format::field_at(header, kCounterField);
 }
 
 bool InnerDatabase::awaits_same_commit(const InnerDatabase& other) const {

@@ -59,7 +59,7 @@ class InnerDatabase final : public PageSource {
   InodeRow file_;
   // The journal if it is hot, or else the WAL.
   InodeRow side_file_;
-  std::optional<JournalHeader> journal_;
+  std::optional<format::JournalHeader> journal_;
   std::optional<WalScan> wal_;
   std::uint32_t page_bytes_ = 0;
   // The pages in `side_file_`. If the earlier state shares them, `added_` has the newer ones.

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "engines/sqlite/diff/files/hot_journal.hpp"
-#include "engines/sqlite/pages/wal_layout.hpp"
+#include "engines/sqlite/format/wal_layout.hpp"
 
 namespace quorate::diff {
 
@@ -26,12 +26,14 @@ class WalScan {
   bool may_have_new_commit(VolumeImage& image, const InodeRow& wal, ByteRange written) const;
 
   // Of the database after the last commit; 0 if there is none.
-  PageNumber pages() const { return frames_ == 0 ? 0 : field_at(last_stored_, kCommitMarkField); }
+  PageNumber pages() const {
+    return frames_ == 0 ? 0 : format::field_at(last_stored_, format::kCommitMarkField);
+  }
   std::uint32_t page_bytes() const { return layout_.page_bytes; }
 
  private:
   std::string header_;
-  WalLayout layout_;
+  format::WalLayout layout_;
   std::uint64_t frames_ = 0;
   // The header of the last commit frame: as it is stored, and as it would be mended.
   std::string last_stored_;

@@ -3,7 +3,7 @@
 #include <doctest/doctest.h>
 #include <fcntl.h>
 
-#include "clients/volume/kernel/rollback_journal.hpp"
+#include "engines/sqlite/format/rollback_journal.hpp"
 #include "tests/unit/clients/volume/tree_host.hpp"
 
 namespace quorate::volume {
@@ -28,15 +28,15 @@ struct UncommittedCalls {
   static std::string first_page(std::uint16_t journal_mode, PageNumber pages) {
     std::string page = "SQLite format 3";
     page.resize(512);
-    set_field(page, 16, 2, page.size());
-    set_field(page, kJournalModeField, 2, journal_mode);
-    set_field(page, kPageCountField, 4, pages);
+    format::set_field(page, 16, 2, page.size());
+    format::set_field(page, format::kJournalModeField, 2, journal_mode);
+    format::set_field(page, format::kPageCountField, 4, pages);
     return page;
   }
   static std::string begun_journal(std::uint32_t page_bytes) {
-    std::string header(kRollbackHeaderBytes, '\0');
-    set_field(header, 20, 4, 512);
-    set_field(header, 24, 4, page_bytes);
+    std::string header(format::kRollbackHeaderBytes, '\0');
+    format::set_field(header, 20, 4, 512);
+    format::set_field(header, 24, 4, page_bytes);
     return header;
   }
 
@@ -46,7 +46,7 @@ struct UncommittedCalls {
 };
 
 TEST_CASE_FIXTURE(UncommittedCalls, "A write to a database waits unless its journal is live") {
-  const auto database = open("a", first_page(kRollbackJournal, 1));
+  const auto database = open("a", first_page(format::kRollbackJournal, 1));
   CHECK(waits(*database, 200));
   auto journal = open("a-journal", "\xd9\xd5\x05\xf9\x20\xa1\x63\xd7");
   CHECK_FALSE(waits(*journal, 512));
@@ -68,7 +68,7 @@ TEST_CASE_FIXTURE(UncommittedCalls, "A write to a database waits unless its jour
 
 TEST_CASE_FIXTURE(UncommittedCalls, "A transaction with a rollback journal waits only at its end") {
   constexpr std::uint32_t kThread = 7;
-  auto database = open("a", first_page(kRollbackJournal, 1));
+  auto database = open("a", first_page(format::kRollbackJournal, 1));
   const auto journal = open("a-journal", "");
   CHECK_FALSE(waits(*journal, 0, begun_journal(512)));
   CHECK_FALSE(calls->sync(database->inode).has_value());
@@ -84,7 +84,8 @@ TEST_CASE_FIXTURE(UncommittedCalls, "A transaction with a rollback journal waits
     CHECK_FALSE(calls->sync(database->inode).has_value());
   }
   SUBCASE("it commits by a super-journal") {
-    CHECK_FALSE(waits(*journal, 512, std::string("/elsewhere/b-mj1").append(kRollbackMagic)));
+    CHECK_FALSE(
+        waits(*journal, 512, std::string("/elsewhere/b-mj1").append(format::kRollbackMagic)));
     CHECK_FALSE(calls->sync(database->inode).has_value());
   }
   SUBCASE("its database is not in use") {
@@ -97,8 +98,8 @@ TEST_CASE_FIXTURE(UncommittedCalls, "A transaction with a rollback journal waits
 TEST_CASE_FIXTURE(UncommittedCalls, "The copy of a database with a live journal can be flushed") {
   const auto database = open("a", "");
   const auto journal = open("a-journal", "");
-  CHECK_FALSE(waits(*journal, 0, begun_journal(512).replace(0, 8, kRollbackMagic)));
-  CHECK_FALSE(waits(*database, 0, first_page(kRollbackJournal, 1)));
+  CHECK_FALSE(waits(*journal, 0, begun_journal(512).replace(0, 8, format::kRollbackMagic)));
+  CHECK_FALSE(waits(*database, 0, first_page(format::kRollbackJournal, 1)));
   CHECK_FALSE(calls->sync(journal->inode).has_value());
   CHECK_FALSE(calls->sync(database->inode).has_value());
   CHECK_FALSE(calls->flush(*database).has_value());
@@ -115,23 +116,23 @@ TEST_CASE_FIXTURE(UncommittedCalls, "A file that only has a journal's name can b
 }
 
 TEST_CASE_FIXTURE(UncommittedCalls, "A write to a database waits unless its WAL is live") {
-  const auto database = open("a", first_page(kWriteAheadLog, 1));
+  const auto database = open("a", first_page(format::kWriteAheadLog, 1));
   auto wal = open("a-wal", "");
   CHECK_FALSE(waits(*database, 200));
   SUBCASE("closed") {
     calls->release(std::move(wal));
   }
   SUBCASE("another mode") {
-    CHECK(waits(*database, 0, first_page(kRollbackJournal, 1)));
+    CHECK(waits(*database, 0, first_page(format::kRollbackJournal, 1)));
   }
   CHECK(waits(*database, 200));
 }
 
 TEST_CASE_FIXTURE(UncommittedCalls, "A copy of a database waits only at its end") {
-  const auto copy = open("a", first_page(kRollbackJournal, 3));
+  const auto copy = open("a", first_page(format::kRollbackJournal, 3));
   CHECK_FALSE(waits(*copy, 512, std::string(512, 'x')));
   CHECK(waits(*copy, 1024, std::string(512, 'x')));
-  const auto only_written = open("b", first_page(kRollbackJournal, 1), O_WRONLY);
+  const auto only_written = open("b", first_page(format::kRollbackJournal, 1), O_WRONLY);
   CHECK(calls->flush(*only_written).has_value());
   CHECK_FALSE(waits(*only_written, 200));
   CHECK_FALSE(calls->flush(*only_written).has_value());
@@ -154,7 +155,7 @@ TEST_CASE_FIXTURE(UncommittedCalls, "Nothing waits for a local file, or with --s
   SUBCASE("response") {
     calls.emplace(*host.tree, *host.shipper, SyncMode::response);
   }
-  const auto file = open(name, first_page(kRollbackJournal, 1), O_RDWR | O_SYNC);
+  const auto file = open(name, first_page(format::kRollbackJournal, 1), O_RDWR | O_SYNC);
   CHECK_FALSE(waits(*file, 200));
   CHECK(calls->sync(file->inode).has_value());
   CHECK(calls->flush(*file).has_value());

@@ -16,23 +16,23 @@
 namespace quorate::volume {
 namespace {
 
-constexpr WalLayout kTrialLayout{.page_bytes = 512};
+constexpr format::WalLayout kTrialLayout{.page_bytes = 512};
 
 enum class FrameSeal { valid, blank, foreign };
 
 struct TrialWal {
   TrialWal() { restart(1); }
 
-  WalReader reader() const {
+  format::WalReader reader() const {
     return [this](std::uint64_t at, std::size_t size) -> OrErrno<std::string> {
       return bytes.substr(std::min<std::size_t>(at, bytes.size()), size);
     };
   }
-  WalFile file() const { return *WalFile::parse(bytes, reader()); }
+  format::WalFile file() const { return *format::WalFile::parse(bytes, reader()); }
 
   // Returns whether it waits.
   bool write(std::uint64_t at, std::string_view part) {
-    const WalWrite change{.at = at, .bytes = part};
+    const format::WalWrite change{.at = at, .bytes = part};
     if (!bytes.empty()) end = blanks.before_write(file(), change, end);
     bytes.resize(std::max<std::size_t>(bytes.size(), at + part.size()));
     bytes.replace(at, part.size(), part);
@@ -49,25 +49,27 @@ struct TrialWal {
       words[6] += words[at] + words[7];
       words[7] += words[at + 1] + words[6];
     }
-    std::string header(kWalHeaderBytes, '\0');
-    for (std::size_t at = 0; at < words.size(); ++at) set_field(header, at * 4, 4, words[at]);
+    std::string header(format::kWalHeaderBytes, '\0');
+    for (std::size_t at = 0; at < words.size(); ++at)
+      format::set_field(header, at * 4, 4, words[at]);
     write(0, header);
   }
 
   // A capital letter fills the page of a commit.
   std::string frame(std::uint64_t number, char fill, FrameSeal seal) const {
     std::string made =
-        std::string(kFrameHeaderBytes, '\0') + std::string(kTrialLayout.page_bytes, fill);
-    set_field(made, 0, 4, number + 1);
-    set_field(made, kCommitMarkField, 4, fill < 'a' ? 9 : 0);
+        std::string(format::kFrameHeaderBytes, '\0') + std::string(kTrialLayout.page_bytes, fill);
+    format::set_field(made, 0, 4, number + 1);
+    format::set_field(made, format::kCommitMarkField, 4, fill < 'a' ? 9 : 0);
     if (seal != FrameSeal::blank)
-      made.replace(0, kFrameHeaderBytes,
-                   mount::valid_frame_header(bytes, file().header_before(number), made));
-    if (seal == FrameSeal::foreign) ++made[kFrameHeaderBytes - 1];
+      made.replace(0, format::kFrameHeaderBytes,
+                   format::valid_frame_header(bytes, file().header_before(number), made));
+    if (seal == FrameSeal::foreign) ++made[format::kFrameHeaderBytes - 1];
     return made;
   }
   void put_header(std::uint64_t number, char fill, FrameSeal seal) {
-    write(kTrialLayout.offset_of(number), frame(number, fill, seal).substr(0, kFrameHeaderBytes));
+    write(kTrialLayout.offset_of(number),
+          frame(number, fill, seal).substr(0, format::kFrameHeaderBytes));
   }
   void put_page(std::uint64_t number, char fill, std::size_t size = kTrialLayout.page_bytes) {
     write(kTrialLayout.page_of(number).begin, std::string(size, fill));
@@ -92,12 +94,12 @@ struct TrialWal {
   std::string recovered() const {
     TrialWal copy = *this;
     REQUIRE(copy.mend());
-    const WalFile wal = copy.file();
+    const format::WalFile wal = copy.file();
     std::string fills;
     std::size_t committed = 0;
     for (std::uint64_t at = 0; wal.is_valid(wal.header_before(at), wal.frame(at)); ++at) {
       fills += wal.frame(at).back();
-      if (has_commit_mark(wal.frame(at))) committed = fills.size();
+      if (format::has_commit_mark(wal.frame(at))) committed = fills.size();
     }
     return fills.substr(0, committed);
   }
@@ -132,8 +134,9 @@ TEST_CASE("The last write of a commit waits, in any order and in any pieces") {
     TrialWal source;
     source.restart(2);
     source.put(0, "abC", seed % 2 == 0 ? FrameSeal::valid : FrameSeal::foreign);
-    std::vector<ByteRange> pieces{{.begin = 0, .end = kWalHeaderBytes}};
-    for (std::uint64_t at = kWalHeaderBytes; at < source.bytes.size(); at = pieces.back().end)
+    std::vector<ByteRange> pieces{{.begin = 0, .end = format::kWalHeaderBytes}};
+    for (std::uint64_t at = format::kWalHeaderBytes; at < source.bytes.size();
+         at = pieces.back().end)
       pieces.push_back({.begin = at, .end = at + 1 + chance() % 400});
     std::ranges::shuffle(pieces, chance);
     TrialWal wal;
@@ -214,13 +217,13 @@ TEST_CASE("A volume cuts a WAL only at a restart that makes all its frames inval
     commits.open(host.put(kind == "no database" ? "b" : "a", ""), O_RDWR);
     const auto use = commits.open(host.put("a-wal", wal.bytes), kind == "copy" ? O_WRONLY : O_RDWR);
     if (kind != "same header") wal.restart(2);
-    if (kind == "no header") ++wal.bytes[kWalHeaderBytes - 1];
+    if (kind == "no header") ++wal.bytes[format::kWalHeaderBytes - 1];
     if (kind == "frames first") {
       wal.put(19, "B");
       const std::uint64_t at = kTrialLayout.offset_of(19);
       REQUIRE(commits.write(use, at, wal.bytes.substr(at)).has_value());
     }
-    REQUIRE(commits.write(use, 0, wal.bytes.substr(0, kWalHeaderBytes)).has_value());
+    REQUIRE(commits.write(use, 0, wal.bytes.substr(0, format::kWalHeaderBytes)).has_value());
     if (kind == "restart") std::fill(wal.bytes.begin() + kBlockBytes, wal.bytes.end(), '\0');
     CHECK((host.get("a-wal") == wal.bytes));
   }
@@ -240,7 +243,7 @@ TEST_CASE("Mending leaves a file alone that does not fit its record") {
     wal.bytes.pop_back();
   }
   SUBCASE("a frame has other salts") {
-    ++wal.bytes[kTrialLayout.offset_of(2) + kFrameMeaningBytes];
+    ++wal.bytes[kTrialLayout.offset_of(2) + format::kFrameMeaningBytes];
   }
   SUBCASE("no commit ends there") {
     wal.end = kTrialLayout.offset_of(2);

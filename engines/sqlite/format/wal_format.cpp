@@ -1,12 +1,12 @@
-#include "engines/sqlite/pages/wal_format.hpp"
+#include "engines/sqlite/format/wal_format.hpp"
 
 #include <bit>
 #include <cstring>
 #include <utility>
 
-#include "engines/sqlite/pages/page_layout.hpp"
+#include "engines/sqlite/format/database_header.hpp"
 
-namespace quorate::mount {
+namespace quorate::format {
 namespace {
 
 // Of the WAL, and of its index.
@@ -53,12 +53,9 @@ WalChecksum wal_frame_checksum(std::string_view wal_header, std::string_view bef
 }  // namespace
 
 std::optional<WalLayout> layout_of_wal(std::string_view bytes) {
-  constexpr std::uint32_t kSmallestPage = 512;
-  constexpr std::uint32_t kLargestPage = 65'536;
   if (bytes.size() < kWalHeaderBytes) return std::nullopt;
   const WalLayout layout{.page_bytes = field_at(bytes, 8)};
-  if (!is_wal_header(bytes, layout) || !std::has_single_bit(layout.page_bytes) ||
-      layout.page_bytes < kSmallestPage || layout.page_bytes > kLargestPage ||
+  if (!is_wal_header(bytes, layout) || !is_page_size(layout.page_bytes) ||
       extend_wal_checksum(bytes, {}, bytes.substr(0, kWalChecksumField)) !=
           wal_checksum_at(bytes, kWalChecksumField))
     return std::nullopt;
@@ -113,4 +110,4 @@ std::optional<std::uint32_t> frames_in_first_copy(std::string_view index_header)
   return native_word_at(&index_header[kLastFrameField]);
 }
 
-}  // namespace quorate::mount
+}  // namespace quorate::format

@@ -1,21 +1,21 @@
 // Reads the frames of a WAL whose header is valid.
 #pragma once
 
+#include <expected>
 #include <functional>
 #include <optional>
 #include <string>
 #include <utility>
 
-#include "clients/volume/tree/tree_calls.hpp"
-#include "engines/sqlite/pages/page_layout.hpp"
-#include "engines/sqlite/pages/wal_format.hpp"
+#include "engines/sqlite/format/database_header.hpp"
+#include "engines/sqlite/format/wal_format.hpp"
 
-namespace quorate::volume {
+namespace quorate::format {
 
 inline constexpr std::string_view kWalSuffix = "-wal";
 
-// Gets an offset and a size. Reads fewer bytes only at the end of the file.
-using WalReader = std::function<OrErrno<std::string>(std::uint64_t, std::size_t)>;
+// Gets an offset and a size. Reads fewer bytes only at the end of the file. The error is an errno.
+using WalReader = std::function<std::expected<std::string, int>(std::uint64_t, std::size_t)>;
 
 // Returns the name of the database that has a WAL of this name, or an empty one.
 inline std::string_view database_of_wal(std::string_view name) {
@@ -30,7 +30,7 @@ class WalFile {
  public:
   // Returns nullopt unless the file's first bytes are such a header.
   static std::optional<WalFile> parse(std::string_view first_bytes, WalReader read) {
-    const std::optional<WalLayout> found = mount::layout_of_wal(first_bytes);
+    const std::optional<WalLayout> found = layout_of_wal(first_bytes);
     if (!found) return std::nullopt;
     return WalFile(first_bytes.substr(0, kWalHeaderBytes), *found, std::move(read));
   }
@@ -49,10 +49,10 @@ class WalFile {
   // The errno of a read that has failed, or 0. Check it before acting on what was read.
   int error() const { return error_; }
 
-  bool has_salts(std::string_view bytes) const { return mount::has_salts_of(header_, bytes); }
+  bool has_salts(std::string_view bytes) const { return has_salts_of(header_, bytes); }
   // Whether a recovery would accept these bytes as the frame after that header.
   bool is_valid(std::string_view before, std::string_view bytes) const {
-    return has_salts(bytes) && mount::continues_checksum(header_, before, bytes);
+    return has_salts(bytes) && continues_checksum(header_, before, bytes);
   }
 
  private:
@@ -60,7 +60,7 @@ class WalFile {
       : header_(first_bytes), layout_(found), read_(std::move(reader)) {}
 
   std::string read(ByteRange range) const {
-    OrErrno<std::string> bytes = read_(range.begin, range.size());
+    std::expected<std::string, int> bytes = read_(range.begin, range.size());
     if (!bytes) error_ = bytes.error();
     return bytes && bytes->size() == range.size() ? std::move(*bytes)
                                                   : std::string(range.size(), '\0');
@@ -72,4 +72,4 @@ class WalFile {
   mutable int error_ = 0;
 };
 
-}  // namespace quorate::volume
+}  // namespace quorate::format

@@ -6,9 +6,9 @@
 #include <string>
 #include <string_view>
 
-#include "engines/sqlite/pages/wal_layout.hpp"
+#include "engines/sqlite/format/wal_layout.hpp"
 
-namespace quorate::mount {
+namespace quorate::format {
 
 // Of both copies.
 inline constexpr std::size_t kWalIndexHeaderBytes = 96;
@@ -38,4 +38,4 @@ std::optional<std::uint32_t> published_frames(std::string_view index_header);
 // The same from the first copy alone. A writer changes that last, so it is valid at any time.
 std::optional<std::uint32_t> frames_in_first_copy(std::string_view index_header);
 
-}  // namespace quorate::mount
+}  // namespace quorate::format

@@ -9,9 +9,9 @@
 #include <ranges>
 #include <string_view>
 
-#include "engines/sqlite/pages/byte_ranges.hpp"
+#include "core/util/byte_ranges.hpp"
 
-namespace quorate {
+namespace quorate::format {
 
 inline constexpr std::size_t kWalHeaderBytes = 32;
 inline constexpr std::size_t kFrameHeaderBytes = 24;
@@ -73,4 +73,4 @@ struct WalLayout {
   }
 };
 
-}  // namespace quorate
+}  // namespace quorate::format
