@@ -4,26 +4,22 @@
 #include <system_error>
 
 #include "core/volumes/volume_rules.hpp"
+#include "engines/sqlite/format/wal_scanner.hpp"
 
 namespace quorate::volume {
 namespace {
 
-// Returns the first invalid one of so many frames, if it is blank and all of them are this WAL's.
-// An invalid checksum that is not blank may be right for a page that is stored encrypted.
-std::optional<std::uint64_t> first_frame_to_mend(const format::WalFile& wal, std::uint64_t frames) {
-  std::optional<std::uint64_t> first;
-  std::string before = wal.header_before(0);
-  for (std::uint64_t frame = 0; frame < frames; ++frame) {
-    std::string bytes = wal.frame(frame);
-    if (format::field_at(bytes, 0) == 0) return std::nullopt;
-    if (format::has_blank_checksum(bytes)) {
-      first = first.value_or(frame);
-    } else if (first ? !wal.has_salts(bytes) : !wal.is_valid(before, bytes)) {
-      return std::nullopt;
-    }
-    before = std::move(bytes);
+// Stands at the first frame that needs mending, if all frames up to a commit at `end` are accepted.
+std::optional<format::WalScanner> first_frame_to_mend(const format::WalFile& wal,
+                                                      std::uint64_t end) {
+  std::optional<format::WalScanner> first;
+  format::WalScanner scanner(wal);
+  while (wal.layout().offset_of(scanner.frames()) < end) {
+    if (!scanner.next(wal, end)) return std::nullopt;
+    if (!first && scanner.needs_mending()) first = scanner;
   }
-  return format::has_commit_mark(before) ? first : std::nullopt;
+  const bool fits = wal.layout().offset_of(scanner.frames()) == end && scanner.commit_pages() != 0;
+  return fits ? first : std::nullopt;
 }
 
 OrErrno<void> mend_wal_in_tree(VolumeTree& tree, InodeId inode) {
@@ -45,26 +41,20 @@ OrErrno<void> mend_wal(const format::WalReader& read, const WalWriter& write,
   const OrErrno<std::string> header = read(0, format::kWalHeaderBytes);
   if (!header) return std::unexpected(header.error());
   const std::optional<format::WalFile> wal = format::WalFile::parse(*header, read);
-  if (!wal || commit_end <= format::kWalHeaderBytes) return {};
-  const format::WalLayout& layout = wal->layout();
-  const std::uint64_t frames = layout.frame_at(commit_end);
-  if (layout.offset_of(frames) != commit_end) return {};
-  const std::optional<std::uint64_t> first = first_frame_to_mend(*wal, frames);
+  if (!wal) return {};
+  const std::optional<format::WalScanner> first = first_frame_to_mend(*wal, commit_end);
   if (wal->error() != 0) return std::unexpected(wal->error());
   if (!first) return {};
-  std::string mended = wal->header_before(*first);
-  std::string first_mended;
-  for (std::uint64_t frame = *first; frame < frames; ++frame) {
-    mended = format::valid_frame_header(wal->header(), mended, wal->frame(frame));
-    if (wal->error() != 0) return std::unexpected(wal->error());
-    if (frame == *first) {
-      first_mended = mended;
-    } else if (auto written = write(layout.offset_of(frame), mended); !written) {
-      return written;
-    }
+  const auto store = [&](const format::WalScanner& frame) {
+    return write(wal->layout().offset_of(frame.frames() - 1), frame.valid_header());
+  };
+  for (format::WalScanner frame = *first; wal->layout().offset_of(frame.frames()) < commit_end;) {
+    if (!frame.next(*wal, commit_end))
+      return std::unexpected(wal->error() != 0 ? wal->error() : EIO);
+    if (auto written = store(frame); !written) return written;
   }
   // It stays blank until now, so that another attempt would begin with it too.
-  return write(layout.offset_of(*first), first_mended);
+  return store(*first);
 }
 
 Result<void> mend_wals(VolumeTree& tree) {

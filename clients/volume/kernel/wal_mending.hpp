@@ -1,6 +1,6 @@
-// After a large ROLLBACK TO, older versions of SQLite publish commits with blank checksums
-// (docs/internals/decisions/0028-mounts-commit-pages.md). A recovery would drop those and all later
-// commits. So their end is recorded with the file, and the next owner computes the checksums.
+// A recovery would drop commits with blank checksums (engines/sqlite/format/wal_scanner.hpp), and
+// all later commits. So their end is recorded with the file, and the next owner computes the
+// checksums.
 #pragma once
 
 #include "clients/volume/tree/volume_tree.hpp"

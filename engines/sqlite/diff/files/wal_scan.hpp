@@ -7,7 +7,7 @@
 #include <string>
 
 #include "engines/sqlite/diff/files/hot_journal.hpp"
-#include "engines/sqlite/format/wal_layout.hpp"
+#include "engines/sqlite/format/wal_scanner.hpp"
 
 namespace quorate::diff {
 
@@ -26,18 +26,17 @@ class WalScan {
   bool may_have_new_commit(VolumeImage& image, const InodeRow& wal, ByteRange written) const;
 
   // Of the database after the last commit; 0 if there is none.
-  PageNumber pages() const {
-    return frames_ == 0 ? 0 : format::field_at(last_stored_, format::kCommitMarkField);
-  }
+  PageNumber pages() const { return last_commit_.commit_pages(); }
   std::uint32_t page_bytes() const { return layout_.page_bytes; }
 
  private:
+  explicit WalScan(const format::WalFile& wal)
+      : header_(wal.header()), layout_(wal.layout()), last_commit_(wal) {}
+  std::uint64_t end() const { return layout_.offset_of(last_commit_.frames()); }
+
   std::string header_;
   format::WalLayout layout_;
-  std::uint64_t frames_ = 0;
-  // The header of the last commit frame: as it is stored, and as it would be mended.
-  std::string last_stored_;
-  std::string last_valid_;
+  format::WalScanner last_commit_;
 };
 
 }  // namespace quorate::diff
