@@ -21,9 +21,11 @@ LAYERS = {
 }
 # The one program has the commands of the server and of the clients.
 COMPOSITION_ROOT = ("server/main.cpp", "server/cli/")
-# Each includes only those after it.
+# In these two, each includes only those after it.
 VOLUME_ROOMS = tuple(f"clients/volume/{room}/" for room in (
     "cli", "service", "compose", "host", "address", "copy", "kernel", "sync", "tree", "link"))
+PAGE_ROOMS = tuple(f"engines/sqlite/pages/{room}/" for room in (
+    "draft", "copy", "state", "history", "checks", "files", "layout"))
 # Rooms, each with those that it must not include. Here, a directory stands for its subdirectories too.
 CLOSED_ROOMS = {
     "server/api/": ("server/history/",),
@@ -32,7 +34,7 @@ CLOSED_ROOMS = {
     "server/mounts/": ("server/history/", "core/history/"),
     "clients/fuse/": ("clients/mount/", "clients/volume/"),
     "clients/mount/": ("clients/volume/",),
-    **{room: VOLUME_ROOMS[:position] for position, room in enumerate(VOLUME_ROOMS)},
+    **{room: rooms[:position] for rooms in (VOLUME_ROOMS, PAGE_ROOMS) for position, room in enumerate(rooms)},
 }
 # Rooms, each with all that it may include.
 BASE_ROOMS = {"engines/sqlite/format/": ("engines/sqlite/format/", "core/util/")}

@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "clients/mount/cache_file.hpp"
-#include "engines/sqlite/pages/checksums.hpp"
+#include "engines/sqlite/pages/layout/checksums.hpp"
 
 namespace quorate::mount {
 

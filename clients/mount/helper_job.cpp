@@ -9,7 +9,7 @@
 #include "clients/mount/cache_file.hpp"
 #include "core/data/bytes.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
-#include "engines/sqlite/pages/page_file.hpp"
+#include "engines/sqlite/pages/files/page_file.hpp"
 
 namespace quorate::mount {
 namespace {

@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "core/pages/page_query.hpp"
-#include "engines/sqlite/pages/page_layout.hpp"
+#include "engines/sqlite/pages/layout/page_layout.hpp"
 
 namespace quorate::mount {
 

@@ -9,7 +9,7 @@
 #include "core/util/error.hpp"
 #include "engines/sqlite/format/wal_format.hpp"
 #include "engines/sqlite/format/wal_layout.hpp"
-#include "engines/sqlite/pages/page_layout.hpp"
+#include "engines/sqlite/pages/layout/page_layout.hpp"
 
 namespace quorate::mount {
 

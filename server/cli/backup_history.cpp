@@ -6,7 +6,7 @@
 
 #include "clients/cli/terminal/text_table.hpp"
 #include "core/wire/batch_codec.hpp"
-#include "engines/sqlite/pages/page_changes.hpp"
+#include "engines/sqlite/pages/layout/page_changes.hpp"
 #include "server/backup/format/database_list.hpp"
 #include "server/diff/batch_summaries.hpp"
 

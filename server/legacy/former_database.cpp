@@ -12,9 +12,9 @@
 #include "core/storage/links.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/connection/sqlite_setup.hpp"
-#include "engines/sqlite/pages/own_row.hpp"
-#include "engines/sqlite/pages/state_database.hpp"
-#include "engines/sqlite/pages/state_stamps.hpp"
+#include "engines/sqlite/pages/checks/state_stamps.hpp"
+#include "engines/sqlite/pages/layout/own_row.hpp"
+#include "engines/sqlite/pages/state/state_database.hpp"
 #include "server/legacy/former_restore.hpp"
 #include "server/legacy/sql_runner.hpp"
 

@@ -7,8 +7,8 @@
 #include <string>
 
 #include "core/util/error_reason.hpp"
-#include "engines/sqlite/pages/checksums.hpp"
-#include "engines/sqlite/pages/recent_pages.hpp"
+#include "engines/sqlite/pages/layout/checksums.hpp"
+#include "engines/sqlite/pages/layout/recent_pages.hpp"
 
 namespace quorate::mount {
 namespace {

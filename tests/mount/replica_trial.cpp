@@ -3,7 +3,7 @@
 #include <SQLiteCpp/Database.h>
 
 #include "core/util/error_reason.hpp"
-#include "engines/sqlite/pages/page_file.hpp"
+#include "engines/sqlite/pages/files/page_file.hpp"
 
 namespace quorate::mount {
 namespace {

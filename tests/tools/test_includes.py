@@ -65,6 +65,8 @@ def test_a_directory_and_its_subdirectory_can_form_a_cycle(tmp_path):
     ("server/health/new.hpp", '"server/api/router.hpp"', "server/health/ must not include server/api/"),
     ("server/mounts/new.cpp", '"server/history/scan.hpp"', "server/mounts/ must not include server/history/"),
     ("server/mounts/new.cpp", '"core/history/query.hpp"', "server/mounts/ must not include core/history/"),
+    ("engines/sqlite/pages/files/new.cpp", '"engines/sqlite/pages/copy/new.hpp"', "must not include engines/sqlite/"),
+    ("engines/sqlite/format/new.cpp", '"engines/sqlite/base/new.hpp"', "may include only"),
     ("server/new.cpp", '"tests/support.hpp"', "server/ must not include tests/"),
     ("core/new.cpp", "<boost/asio/post.hpp>", "only server/ may include Asio or Beast"),
     ("engines/new.cpp", '"boost/beast.hpp"', "only server/ may include Asio or Beast"),

@@ -7,7 +7,7 @@
 #include "clients/volume/kernel/super_journals.hpp"
 #include "core/volumes/volume_rules.hpp"
 #include "engines/sqlite/format/rollback_journal.hpp"
-#include "engines/sqlite/pages/page_layout.hpp"
+#include "engines/sqlite/pages/layout/page_layout.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -8,7 +8,7 @@
 #include <optional>
 #include <string_view>
 
-#include "engines/sqlite/pages/page_layout.hpp"
+#include "engines/sqlite/pages/layout/page_layout.hpp"
 
 namespace quorate::volume {
 

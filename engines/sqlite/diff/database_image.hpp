@@ -11,7 +11,7 @@
 #include <string_view>
 
 #include "engines/sqlite/base/sqlite_error.hpp"
-#include "engines/sqlite/pages/page_layout.hpp"
+#include "engines/sqlite/pages/layout/page_layout.hpp"
 
 namespace quorate::diff {
 

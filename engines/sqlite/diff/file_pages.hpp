@@ -5,7 +5,7 @@
 #include <string>
 
 #include "engines/sqlite/diff/database_image.hpp"
-#include "engines/sqlite/pages/page_file.hpp"
+#include "engines/sqlite/pages/files/page_file.hpp"
 
 namespace quorate::diff {
 

@@ -9,7 +9,7 @@
 
 #include "engines/sqlite/diff/shared_pages.hpp"
 #include "engines/sqlite/diff/stored_rows.hpp"
-#include "engines/sqlite/pages/page_changes.hpp"
+#include "engines/sqlite/pages/layout/page_changes.hpp"
 
 namespace quorate::diff {
 

@@ -14,8 +14,8 @@
 
 #include "core/history/history_block.hpp"
 #include "core/history/history_settings.hpp"
-#include "engines/sqlite/pages/history_items.hpp"
-#include "engines/sqlite/pages/spill_file.hpp"
+#include "engines/sqlite/pages/files/spill_file.hpp"
+#include "engines/sqlite/pages/history/history_items.hpp"
 
 namespace quorate {
 

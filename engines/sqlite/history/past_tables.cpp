@@ -5,7 +5,7 @@
 
 #include "core/util/ascii.hpp"
 #include "engines/sqlite/history/recorded_tables.hpp"
-#include "engines/sqlite/pages/page_layout.hpp"
+#include "engines/sqlite/pages/layout/page_layout.hpp"
 
 namespace quorate {
 namespace {

@@ -3,7 +3,7 @@
 #include <string>
 
 #include "core/storage/disk.hpp"
-#include "engines/sqlite/pages/page_layout.hpp"
+#include "engines/sqlite/pages/layout/page_layout.hpp"
 
 namespace quorate {
 namespace {

@@ -11,8 +11,8 @@
 #include "engines/sqlite/import/application_mark.hpp"
 #include "engines/sqlite/import/file_checks.hpp"
 #include "engines/sqlite/import/utf16_database.hpp"
-#include "engines/sqlite/pages/own_row.hpp"
-#include "engines/sqlite/pages/write_ahead_log.hpp"
+#include "engines/sqlite/pages/files/write_ahead_log.hpp"
+#include "engines/sqlite/pages/layout/own_row.hpp"
 #include "engines/sqlite/schema/schema.hpp"
 #include "engines/sqlite/schema/table_descriptions.hpp"
 

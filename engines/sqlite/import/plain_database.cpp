@@ -6,8 +6,8 @@
 #include "core/storage/links.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/connection/connection.hpp"
-#include "engines/sqlite/pages/header_stamp.hpp"
-#include "engines/sqlite/pages/page_copy.hpp"
+#include "engines/sqlite/pages/copy/page_copy.hpp"
+#include "engines/sqlite/pages/layout/header_stamp.hpp"
 #include "engines/sqlite/schema/schema.hpp"
 
 namespace quorate {

@@ -7,7 +7,7 @@
 #include <memory>
 #include <optional>
 
-#include "engines/sqlite/pages/replica.hpp"
+#include "engines/sqlite/pages/copy/replica.hpp"
 
 namespace quorate {
 

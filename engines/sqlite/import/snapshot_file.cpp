@@ -7,8 +7,8 @@
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/import/application_mark.hpp"
 #include "engines/sqlite/legacy/cluster_meta.hpp"
-#include "engines/sqlite/pages/copy_state.hpp"
-#include "engines/sqlite/pages/header_stamp.hpp"
+#include "engines/sqlite/pages/layout/header_stamp.hpp"
+#include "engines/sqlite/pages/state/copy_state.hpp"
 
 namespace quorate {
 namespace {

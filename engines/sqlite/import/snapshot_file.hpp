@@ -10,8 +10,8 @@
 #include <optional>
 
 #include "core/storage/database_policy.hpp"
-#include "engines/sqlite/pages/history_store.hpp"
-#include "engines/sqlite/pages/pinned_copy.hpp"
+#include "engines/sqlite/pages/copy/pinned_copy.hpp"
+#include "engines/sqlite/pages/history/history_store.hpp"
 
 namespace quorate {
 

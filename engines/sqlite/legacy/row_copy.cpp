@@ -5,7 +5,7 @@
 
 #include "core/storage/file.hpp"
 #include "core/storage/paced_writeback.hpp"
-#include "engines/sqlite/pages/page_changes.hpp"
+#include "engines/sqlite/pages/layout/page_changes.hpp"
 #include "engines/sqlite/schema/indexes.hpp"
 #include "engines/sqlite/schema/schema.hpp"
 

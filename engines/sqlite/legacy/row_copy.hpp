@@ -12,8 +12,8 @@
 #include "engines/sqlite/legacy/change_applier.hpp"
 #include "engines/sqlite/legacy/cluster_keys.hpp"
 #include "engines/sqlite/legacy/cluster_meta.hpp"
-#include "engines/sqlite/pages/file_watch.hpp"
-#include "engines/sqlite/pages/replica.hpp"
+#include "engines/sqlite/pages/copy/replica.hpp"
+#include "engines/sqlite/pages/files/file_watch.hpp"
 
 namespace quorate {
 

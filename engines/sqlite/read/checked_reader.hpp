@@ -4,7 +4,7 @@
 #include <memory>
 #include <optional>
 
-#include "engines/sqlite/pages/pinned_copy.hpp"
+#include "engines/sqlite/pages/copy/pinned_copy.hpp"
 #include "engines/sqlite/read/sqlite_reader.hpp"
 
 namespace quorate {

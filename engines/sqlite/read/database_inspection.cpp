@@ -8,7 +8,7 @@
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/import/plain_database.hpp"
 #include "engines/sqlite/legacy/cluster_meta.hpp"
-#include "engines/sqlite/pages/state_database.hpp"
+#include "engines/sqlite/pages/state/state_database.hpp"
 #include "engines/sqlite/schema/schema.hpp"
 
 namespace quorate {

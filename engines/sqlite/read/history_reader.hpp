@@ -3,8 +3,8 @@
 
 #include <filesystem>
 
-#include "engines/sqlite/pages/history_store.hpp"
-#include "engines/sqlite/pages/state_database.hpp"
+#include "engines/sqlite/pages/history/history_store.hpp"
+#include "engines/sqlite/pages/state/state_database.hpp"
 
 namespace quorate {
 

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "core/util/error_reason.hpp"
-#include "engines/sqlite/pages/mount_notes.hpp"
+#include "engines/sqlite/pages/history/mount_notes.hpp"
 
 namespace quorate {
 

@@ -7,7 +7,7 @@
 #include <optional>
 
 #include "core/pages/page_query.hpp"
-#include "engines/sqlite/pages/pinned_copy.hpp"
+#include "engines/sqlite/pages/copy/pinned_copy.hpp"
 
 namespace quorate {
 

@@ -4,8 +4,8 @@
 
 #include "engines/common/result_budget.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
-#include "engines/sqlite/pages/checked_vfs.hpp"
-#include "engines/sqlite/pages/own_row.hpp"
+#include "engines/sqlite/pages/checks/checked_vfs.hpp"
+#include "engines/sqlite/pages/layout/own_row.hpp"
 
 namespace quorate {
 namespace {

@@ -17,7 +17,7 @@
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/functions/repeatable.hpp"
-#include "engines/sqlite/pages/checked_vfs.hpp"
+#include "engines/sqlite/pages/checks/checked_vfs.hpp"
 #include "engines/sqlite/read/history_reader.hpp"
 #include "engines/sqlite/read/idle_pasts.hpp"
 #include "engines/sqlite/read/page_reader.hpp"

@@ -10,7 +10,7 @@
 #include "core/history/undo_commands.hpp"
 #include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/history/batch_history.hpp"
-#include "engines/sqlite/pages/history_store.hpp"
+#include "engines/sqlite/pages/history/history_store.hpp"
 
 namespace quorate {
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "engines/sqlite/pages/mount_notes.hpp"
+#include "engines/sqlite/pages/history/mount_notes.hpp"
 
 namespace quorate::volume {
 

@@ -4,7 +4,7 @@
 // database, which a restore keeps and a fork lacks, and that note counts in any other epoch.
 #pragma once
 
-#include "engines/sqlite/pages/history_store.hpp"
+#include "engines/sqlite/pages/history/history_store.hpp"
 #include "engines/sqlite/volumes/volume_tables.hpp"
 
 namespace quorate::volume {

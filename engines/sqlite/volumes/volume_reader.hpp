@@ -3,7 +3,7 @@
 // Threads: the connection's. Everything here throws SQLite::Exception and ThrownError.
 #pragma once
 
-#include "engines/sqlite/pages/pinned_copy.hpp"
+#include "engines/sqlite/pages/copy/pinned_copy.hpp"
 #include "engines/sqlite/volumes/replay_cache.hpp"
 #include "engines/sqlite/volumes/volume_head.hpp"
 

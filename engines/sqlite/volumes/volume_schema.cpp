@@ -10,7 +10,7 @@
 #include "core/storage/disk.hpp"
 #include "core/volumes/volume_results.hpp"
 #include "engines/sqlite/base/volume_mark.hpp"
-#include "engines/sqlite/pages/page_layout.hpp"
+#include "engines/sqlite/pages/layout/page_layout.hpp"
 
 namespace quorate::volume {
 namespace {

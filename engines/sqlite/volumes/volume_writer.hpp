@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "engines/sqlite/history/batch_history.hpp"
-#include "engines/sqlite/pages/page_copy.hpp"
+#include "engines/sqlite/pages/copy/page_copy.hpp"
 #include "engines/sqlite/volumes/replay_cache.hpp"
 #include "engines/sqlite/volumes/volume_head.hpp"
 

@@ -7,7 +7,7 @@
 #include "engines/common/result_budget.hpp"
 #include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/history/batch_history.hpp"
-#include "engines/sqlite/pages/history_store.hpp"
+#include "engines/sqlite/pages/history/history_store.hpp"
 #include "engines/sqlite/volumes/volume_writer.hpp"
 
 namespace quorate {

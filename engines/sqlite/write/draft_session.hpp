@@ -9,7 +9,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "engines/sqlite/pages/draft_vfs.hpp"
+#include "engines/sqlite/pages/draft/draft_vfs.hpp"
 #include "engines/sqlite/write/transaction_runner.hpp"
 
 namespace quorate {

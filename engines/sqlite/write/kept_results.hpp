@@ -9,7 +9,7 @@
 
 #include "core/data/transaction.hpp"
 #include "core/storage/prepare_limits.hpp"
-#include "engines/sqlite/pages/page_copy.hpp"
+#include "engines/sqlite/pages/copy/page_copy.hpp"
 
 namespace quorate {
 

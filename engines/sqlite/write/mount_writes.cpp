@@ -9,7 +9,7 @@
 #include "core/util/error_reason.hpp"
 #include "core/volumes/volume_results.hpp"
 #include "core/writing/maintenance.hpp"
-#include "engines/sqlite/pages/mount_notes.hpp"
+#include "engines/sqlite/pages/history/mount_notes.hpp"
 #include "engines/sqlite/volumes/volume_schema.hpp"
 
 namespace quorate {

@@ -6,7 +6,7 @@
 #include "core/pages/mount_rules.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/connection/connection.hpp"
-#include "engines/sqlite/pages/draft_vfs.hpp"
+#include "engines/sqlite/pages/draft/draft_vfs.hpp"
 
 namespace quorate {
 namespace {

@@ -10,7 +10,7 @@
 
 #include "core/pages/page_list.hpp"
 #include "core/storage/prepare_limits.hpp"
-#include "engines/sqlite/pages/draft.hpp"
+#include "engines/sqlite/pages/draft/draft.hpp"
 
 namespace quorate {
 

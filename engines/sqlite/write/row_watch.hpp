@@ -18,7 +18,7 @@
 #include <vector>
 
 #include "engines/sqlite/history/row_recorder.hpp"
-#include "engines/sqlite/pages/page_changes.hpp"
+#include "engines/sqlite/pages/layout/page_changes.hpp"
 
 namespace quorate {
 

@@ -13,7 +13,7 @@
 #include "core/storage/replicated_engine.hpp"
 #include "engines/common/result_budget.hpp"
 #include "engines/sqlite/connection/connection.hpp"
-#include "engines/sqlite/pages/page_copy.hpp"
+#include "engines/sqlite/pages/copy/page_copy.hpp"
 #include "engines/sqlite/statement/statement_cache.hpp"
 #include "engines/sqlite/write/application_indexes.hpp"
 #include "engines/sqlite/write/command_runner.hpp"

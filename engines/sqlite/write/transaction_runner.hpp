@@ -7,7 +7,7 @@
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/functions/functions.hpp"
-#include "engines/sqlite/pages/page_copy.hpp"
+#include "engines/sqlite/pages/copy/page_copy.hpp"
 #include "engines/sqlite/write/kept_results.hpp"
 #include "engines/sqlite/write/row_watch.hpp"
 #include "engines/sqlite/write/session_state.hpp"

@@ -4,7 +4,7 @@
 
 #include "core/catalog/catalog.hpp"
 #include "core/wire/batch_codec.hpp"
-#include "engines/sqlite/pages/page_changes.hpp"
+#include "engines/sqlite/pages/layout/page_changes.hpp"
 
 namespace quorate {
 namespace {

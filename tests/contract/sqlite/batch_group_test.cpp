@@ -8,8 +8,8 @@
 
 #include "core/storage/file.hpp"
 #include "core/storage/group_committer.hpp"
-#include "engines/sqlite/pages/page_changes.hpp"
-#include "engines/sqlite/pages/recent_pages.hpp"
+#include "engines/sqlite/pages/layout/page_changes.hpp"
+#include "engines/sqlite/pages/layout/recent_pages.hpp"
 #include "tests/contract/sqlite/foreign_files.hpp"
 
 namespace quorate::testing {

@@ -1,7 +1,7 @@
 // Tests that pages are checked against the commit that their reader sees.
 #include "core/storage/file.hpp"
-#include "engines/sqlite/pages/page_ledger.hpp"
-#include "engines/sqlite/pages/page_stamp.hpp"
+#include "engines/sqlite/pages/checks/page_ledger.hpp"
+#include "engines/sqlite/pages/layout/page_stamp.hpp"
 #include "tests/contract/support.hpp"
 
 namespace quorate::testing {

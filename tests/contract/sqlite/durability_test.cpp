@@ -12,7 +12,7 @@
 #include "core/storage/file.hpp"
 #include "core/storage/prepared_batch.hpp"
 #include "engines/registry.hpp"
-#include "engines/sqlite/pages/write_ahead_log.hpp"
+#include "engines/sqlite/pages/files/write_ahead_log.hpp"
 #include "tests/contract/support.hpp"
 
 namespace {

@@ -1,5 +1,5 @@
 // Tests that a commit's frames reach SQLite's write-ahead log together, whole, or not at all.
-#include "engines/sqlite/pages/gathered_frames.hpp"
+#include "engines/sqlite/pages/files/gathered_frames.hpp"
 
 #include <SQLiteCpp/Database.h>
 #include <sqlite3.h>
@@ -9,7 +9,7 @@
 #include <random>
 
 #include "engines/sqlite/connection/connection.hpp"
-#include "engines/sqlite/pages/state_database.hpp"
+#include "engines/sqlite/pages/state/state_database.hpp"
 #include "tests/contract/sqlite/shuffled_writes.hpp"
 #include "tests/contract/support.hpp"
 

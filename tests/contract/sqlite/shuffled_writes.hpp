@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "engines/sqlite/format/wal_layout.hpp"
-#include "engines/sqlite/pages/page_layout.hpp"
+#include "engines/sqlite/pages/layout/page_layout.hpp"
 
 namespace quorate::testing {
 
