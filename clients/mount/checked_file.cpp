@@ -20,13 +20,13 @@ Result<CheckedFile> CheckedFile::open(const std::filesystem::path& path, std::ui
         !read)
       return fail(read);
     // The checksum ignores some fields, and SQLite does not. So this page is always fetched.
-    checked.checksums_.set(page, page == 1 ? 0 : checksum_of(page, bytes));
+    checked.checksums_.set(page, page == 1 ? 0 : pages::checksum_of(page, bytes));
   }
   return checked;
 }
 
 std::uint64_t CheckedFile::empty_checksum(PageNumber page) const {
-  return checksum_of(page, std::string(page_bytes_, '\0'));
+  return pages::checksum_of(page, std::string(page_bytes_, '\0'));
 }
 
 Result<std::string> CheckedFile::read(std::uint64_t at, std::size_t size) const {

@@ -20,7 +20,7 @@ class CheckedFile {
 
   const CacheFile& file() const { return file_; }
   std::uint32_t page_bytes() const { return page_bytes_; }
-  const Checksums& checksums() const { return checksums_; }
+  const pages::Checksums& checksums() const { return checksums_; }
   // Of a page of zeros.
   std::uint64_t empty_checksum(PageNumber page) const;
 
@@ -35,7 +35,7 @@ class CheckedFile {
 
   CacheFile file_;
   std::uint32_t page_bytes_;
-  Checksums checksums_;
+  pages::Checksums checksums_;
 };
 
 }  // namespace quorate::mount

@@ -14,13 +14,13 @@
 namespace quorate::mount {
 namespace {
 
-void commit_staged(PageFile& file, const HelperJob& job) {
+void commit_staged(pages::PageFile& file, const HelperJob& job) {
   const Result<CacheFile> staged = CacheFile::open(job.staged, Disk::Access::read);
   throw_if_failed(staged);
   file.begin_writing();
   std::string record;
   file.read(1, record);
-  const PageLayout layout = layout_of(record, 0);
+  const pages::PageLayout layout = pages::layout_of(record, 0);
   const std::size_t record_bytes = sizeof(PageNumber) + layout.page_bytes;
   std::string first_page;
   for (std::uint64_t at = 0, end = staged->size(); at < end; at += record_bytes) {
@@ -44,7 +44,7 @@ void commit_staged(PageFile& file, const HelperJob& job) {
 
 Result<void> run_job(const HelperJob& job) {
   return guarded([&job]() -> Result<void> {
-    PageFile file(job.database, PageFile::Access::write);
+    pages::PageFile file(job.database, pages::PageFile::Access::write);
     file.database().exec("PRAGMA synchronous = OFF; PRAGMA cache_size = -4096");
     if (job.staged.empty()) {
       file.database().exec("PRAGMA wal_checkpoint(PASSIVE)");

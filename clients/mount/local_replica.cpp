@@ -42,7 +42,7 @@ Result<void> LocalReplica::check_recovery() const {
 
 Result<void> LocalReplica::write_database(std::uint64_t at, std::string_view bytes) {
   const auto page = static_cast<PageNumber>(at / layout_.page_bytes + 1);
-  const Checksums& stored = database_.checksums();
+  const pages::Checksums& stored = database_.checksums();
   // That is how SQLite extends a file in advance.
   if (bytes == std::string_view("\0", 1)) {
     if (at >= database_.file().size()) return resize_database(at + 1);
@@ -190,7 +190,7 @@ Result<NumberedPage> LocalReplica::read_page(const HeldCommit& commit, std::size
     if (auto read = wal_.read(at, layout_.page_bytes, page.bytes); !read) return fail(read);
   }
   page.bytes.resize(layout_.page_bytes);
-  make_common({}, page.number, page.bytes);
+  pages::make_common({}, page.number, page.bytes);
   return page;
 }
 

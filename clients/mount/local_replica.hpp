@@ -48,7 +48,7 @@ class LocalReplica {
   const CheckedFile& database() const { return database_; }
   const CacheFile& wal() const { return wal_; }
   // As of the last accepted commit.
-  const Checksums& checksums() const { return checksums_; }
+  const pages::Checksums& checksums() const { return checksums_; }
   // Whether the database file has all of that by itself.
   bool is_checkpointed() const;
   // How many frames of the WAL belong to accepted commits, and where they end.
@@ -111,7 +111,7 @@ class LocalReplica {
   CheckedFile database_;
   CacheFile wal_;
   const format::WalLayout layout_;
-  Checksums checksums_;
+  pages::Checksums checksums_;
   bool has_had_commit_ = false;
   // Those of the accepted commits in the WAL.
   std::vector<WalPage> frames_;

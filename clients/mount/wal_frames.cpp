@@ -11,10 +11,10 @@ std::unexpected<Error> wal_is_lost(const std::string& why) {
 }
 
 std::uint64_t common_checksum(PageNumber page, std::string_view bytes) {
-  if (page != 1) return checksum_of(page, bytes);
+  if (page != 1) return pages::checksum_of(page, bytes);
   std::string first(bytes);
-  make_common({}, 1, first);
-  return checksum_of(1, first);
+  pages::make_common({}, 1, first);
+  return pages::checksum_of(1, first);
 }
 
 std::vector<WalPage> last_frames_of(std::vector<WalPage> frames, PageNumber page_count) {

@@ -29,7 +29,7 @@ SqliteEngine::SqliteEngine(const EngineOptions& options) : file_(std::make_share
   file_->activity = options.activity ? options.activity : std::make_shared<DatabaseActivity>();
   file_->path = std::filesystem::absolute(options.uri);
   file_->policy = options.policy;
-  file_->vfs = CheckedVfs::of(file_->path, CheckedVfs::Check::ledger);
+  file_->vfs = pages::CheckedVfs::of(file_->path, pages::CheckedVfs::Check::ledger);
   if (!std::filesystem::exists(file_->path)) create_database(file_->path);
   open();
 }
@@ -38,7 +38,7 @@ SqliteEngine::~SqliteEngine() = default;
 
 void SqliteEngine::open() {
   replica_ = open_replica(file_->path, file_->policy);
-  copy_ = dynamic_cast<PageCopy*>(replica_.get());
+  copy_ = dynamic_cast<pages::PageCopy*>(replica_.get());
   file_->committed = copy_ == nullptr ? nullptr : copy_->committed();
   file_->note_inode();
   file_->stored_index = get_version().index;
@@ -54,7 +54,7 @@ void SqliteEngine::close() {
   replica_.reset();
 }
 
-SqliteCopy& SqliteEngine::replica() const {
+pages::SqliteCopy& SqliteEngine::replica() const {
   if (replica_) return *replica_;
   throw ThrownError({.code = is_open_ ? ErrorCode::internal : ErrorCode::io_error,
                      .message = "The database " + file_->path.string() +
@@ -127,7 +127,7 @@ Result<void> SqliteEngine::trust_content() {
     // Another program may have changed anything, also while the database was open.
     if (!copy_->lacks_stamp()) {
       close();
-      StateDatabase::mend(state_file_of(file_->path));
+      pages::StateDatabase::mend(pages::state_file_of(file_->path));
       open();
     }
     if (copy_ == nullptr) return fail(ErrorCode::corrupt, "The database has lost _cluster_meta.");
@@ -186,7 +186,7 @@ bool SqliteEngine::needs_batch() const {
   const Result<bool> is_overdue = guarded(
       [this]() -> Result<bool> { return copy_->committed()->is_level && copy_->needs_tick(); });
   const std::uint32_t version = copy_->row().sqlite_version;
-  return (version != SQLITE_VERSION_NUMBER && version != kApplicationsSqlite) ||
+  return (version != SQLITE_VERSION_NUMBER && version != pages::kApplicationsSqlite) ||
          is_overdue.value_or(false);
 }
 
@@ -224,7 +224,7 @@ std::optional<GroupCommitter::BatchSize> SqliteEngine::size_in_group(std::string
   const auto size = guarded([&]() -> Result<std::optional<BatchSize>> {
     if (copy_ == nullptr || !copy_->committed()->is_level || !copy_->history().is_empty())
       return std::nullopt;
-    return size_of_groupable(changes, copy_->layout(), copy_->row().sqlite_version);
+    return pages::size_of_groupable(changes, copy_->layout(), copy_->row().sqlite_version);
   });
   return size.value_or(std::nullopt);
 }
@@ -235,7 +235,7 @@ Result<void> SqliteEngine::commit_group(std::span<const CommittedBatch> batches)
   const RequestGuard::Scope unguarded;
   for (const CommittedBatch& batch : batches) file_->terms.note(batch.position);
   return change_copy([&] {
-    const BatchGroup group = group_of(copy_->progress(), batches);
+    const pages::BatchGroup group = pages::group_of(copy_->progress(), batches);
     const Position before = copy_->row().progress.applied;
     Result<void> done = guarded([&] { return copy_->commit_group(group); });
     // The file may have taken the group although the state has not.
@@ -302,7 +302,7 @@ Result<Position> SqliteEngine::copy_to(const std::filesystem::path& target, bool
       file_->check_inode();
       return position;
     }
-    PinnedCopy pinned(*copy_->committed());
+    pages::PinnedCopy pinned(*copy_->committed());
     file_->check_inode();
     with_state ? write_snapshot(pinned, partial) : write_pages(pinned, partial);
     return pinned.row().progress.applied;
@@ -316,9 +316,9 @@ Result<Position> SqliteEngine::snapshot(const std::filesystem::path& target) {
 Result<void> SqliteEngine::stream_snapshot(SnapshotPipe& pipe) {
   if (copy_ == nullptr) return fail(ErrorCode::not_supported, "The format `rows` needs a file.");
   return guarded([&]() -> Result<void> {
-    PinnedCopy pinned(*copy_->committed());
+    pages::PinnedCopy pinned(*copy_->committed());
     file_->check_inode();
-    const CopyProgress& progress = pinned.row().progress;
+    const pages::CopyProgress& progress = pinned.row().progress;
     pipe.begin({.index = progress.applied.index, .digest = progress.digest});
     pass_snapshot(pinned, [&pipe](std::string_view bytes) { throw_if_failed(pipe.write(bytes)); });
     return {};
@@ -348,7 +348,7 @@ Result<void> SqliteEngine::make_snapshot_of(const std::filesystem::path& file,
                                             const ClusterMeta& meta,
                                             const std::vector<KeyedOutcome>& outcomes,
                                             ClusterFormat format) {
-  const auto all_outcomes = [&](const OutcomeSink& take) {
+  const auto all_outcomes = [&](const pages::OutcomeSink& take) {
     if (auto* former = dynamic_cast<RowCopy*>(replica_.get())) former->for_each_outcome(take);
     for (const KeyedOutcome& outcome : outcomes) {
       take({.key = outcome.key,
@@ -357,22 +357,22 @@ Result<void> SqliteEngine::make_snapshot_of(const std::filesystem::path& file,
     }
   };
   // The history goes on, so that subscribers get what came before the restore, and learn of it.
-  const auto history = [&](const HistorySink& take) {
+  const auto history = [&](const pages::HistorySink& take) {
     if (copy_ == nullptr) return;
     throw_if_failed(copy_->check_level());
-    HistoryKeeper& own = copy_->history();
+    pages::HistoryKeeper& own = copy_->history();
     own.store().for_each_record(take);
     const HistoryPlace place{.index = meta.applied.index};
     if (!own.settings().is_on() || own.store().first_from(place)) return;
     HistoryBlockWriter block;
     block.restore();
-    take(record_of(
+    take(pages::record_of(
         {.place = place, .is_last = true, .time_us = meta.clock_us, .bytes = block.take()}));
   };
-  const auto with_restore_note = [&](const HistorySink& take) {
+  const auto with_restore_note = [&](const pages::HistorySink& take) {
     history(take);
     if (file_->policy.serves_applications)
-      take(record_of_note(kRestoreNote, std::to_string(meta.applied.index)));
+      take(pages::record_of_note(pages::kRestoreNote, std::to_string(meta.applied.index)));
   };
   return guarded([&]() -> Result<void> {
     if (format == ClusterFormat::pages) {
@@ -422,14 +422,14 @@ Result<void> SqliteEngine::replace_file(const std::filesystem::path& adopted) {
   Result<void> renamed = rename_durably(adopted, target);
   ++file_->generation;
   open();
-  if (format() == ClusterFormat::rows) remove_database(state_file_of(file_->path));
+  if (format() == ClusterFormat::rows) remove_database(pages::state_file_of(file_->path));
   return renamed;
 }
 
 std::string SqliteEngine::guess_snapshot(std::uint64_t offset, std::size_t size) const {
   std::string bytes;
   [[maybe_unused]] const Result<void> read = guarded([&]() -> Result<void> {
-    PageFile file(file_->path, PageFile::Access::read);
+    pages::PageFile file(file_->path, pages::PageFile::Access::read);
     std::string page;
     file.read(1, page);
     for (const std::size_t page_bytes = page.size(); bytes.size() < size;) {
@@ -469,8 +469,9 @@ void SqliteEngine::interrupt_readers() noexcept {
 Result<std::unique_ptr<ReplicatedEngine>> open_sqlite_engine(const EngineOptions& options) {
   return guarded([&]() -> Result<std::unique_ptr<ReplicatedEngine>> {
     for (const std::filesystem::path& file :
-         {link_target(options.uri), state_file_of(options.uri)}) {
-      if (auto written = WriteAheadLog::rewrite_and_sync(file); !written) return fail(written);
+         {link_target(options.uri), pages::state_file_of(options.uri)}) {
+      if (auto written = pages::WriteAheadLog::rewrite_and_sync(file); !written)
+        return fail(written);
     }
     if (!options.policy.has_own_table) {
       if (auto durable = finish_plain_creation(options.uri); !durable) return fail(durable);

@@ -12,8 +12,10 @@
 namespace quorate {
 
 struct DatabaseFile;
+namespace pages {
 class PageCopy;
 class SqliteCopy;
+}  // namespace pages
 class Writer;
 
 class SqliteEngine : public ReplicatedEngine, public SnapshotSource, public GroupCommitter {
@@ -82,7 +84,7 @@ class SqliteEngine : public ReplicatedEngine, public SnapshotSource, public Grou
   void open();
   void close();
   // These two throw ThrownError if there is none.
-  SqliteCopy& replica() const;
+  pages::SqliteCopy& replica() const;
   Writer& writer();
   template <typename Change>
   Result<void> change_copy(Change change);
@@ -92,9 +94,9 @@ class SqliteEngine : public ReplicatedEngine, public SnapshotSource, public Grou
 
   std::shared_ptr<DatabaseFile> file_;
   // Null while the database has no meta, and if it could not be opened after a restore.
-  std::unique_ptr<SqliteCopy> replica_;
+  std::unique_ptr<pages::SqliteCopy> replica_;
   // The replica, if it has the format `pages`.
-  PageCopy* copy_ = nullptr;
+  pages::PageCopy* copy_ = nullptr;
   // Null while there is no draft.
   std::unique_ptr<Writer> writer_;
   bool is_open_ = false;

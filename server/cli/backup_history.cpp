@@ -13,7 +13,8 @@
 namespace quorate {
 namespace {
 
-void take_summary(const BatchSummary& summary, const std::string& table, LoggedEntry& entry) {
+void take_summary(const pages::BatchSummary& summary, const std::string& table,
+                  LoggedEntry& entry) {
   entry.text = describe_summary(summary, table);
   entry.has_definitions = !summary.definitions.empty();
   for (const auto& [name, rows] : summary.tables) {
@@ -46,7 +47,7 @@ Result<LoggedEntry> done_by(const Entry& entry, const BackedUpDatabase& database
     changes += batch->changes;
     if (batch->is_last) take_summary(summary_of_rows(std::exchange(changes, {})), table, done);
   } else if (batch->is_last && !batch->changes.empty()) {
-    const Result<BatchSummary> summary = summary_in(batch->changes);
+    const Result<pages::BatchSummary> summary = pages::summary_in(batch->changes);
     if (!summary) return fail(summary);
     if (!database.is_volume) take_summary(*summary, table, done);
     if (database.is_volume || is_commit_of_mount(*batch)) {

@@ -16,13 +16,13 @@ std::string without_end(std::string_view sql) {
   return std::string(sql.substr(0, sql.find_last_not_of(" \t\r\n;") + 1));
 }
 
-void count_change(BatchSummary::Rows& rows, ChangeKind kind) {
+void count_change(pages::BatchSummary::Rows& rows, ChangeKind kind) {
   if (kind == ChangeKind::insert) ++rows.inserted;
   if (kind == ChangeKind::update || kind == ChangeKind::replace) ++rows.changed;
   if (kind == ChangeKind::remove) ++rows.deleted;
 }
 
-std::string counts_text(const std::string& table, const BatchSummary::Rows& rows) {
+std::string counts_text(const std::string& table, const pages::BatchSummary::Rows& rows) {
   std::string text;
   const auto add = [&](std::uint64_t number, const char* what) {
     if (number != 0)
@@ -36,8 +36,8 @@ std::string counts_text(const std::string& table, const BatchSummary::Rows& rows
 
 }  // namespace
 
-BatchSummary summary_of_rows(const std::string& changes) {
-  BatchSummary summary;
+pages::BatchSummary summary_of_rows(const std::string& changes) {
+  pages::BatchSummary summary;
   std::string table;
   for (ChangesReader reader(changes); reader.next();) {
     const Change& change = reader.change();
@@ -61,7 +61,7 @@ bool mentions_table(const std::string& sql, const std::string& name) {
   return false;
 }
 
-std::string describe_summary(const BatchSummary& summary, const std::string& only) {
+std::string describe_summary(const pages::BatchSummary& summary, const std::string& only) {
   std::string text =
       only.empty() || mentions_table(summary.definitions, only) ? summary.definitions : "";
   for (const auto& [name, rows] : summary.tables) {
@@ -73,9 +73,9 @@ std::string describe_summary(const BatchSummary& summary, const std::string& onl
 
 bool is_commit_of_mount(const BatchRecord& batch) {
   const Result<bool> is_of_mount = guarded([&]() -> Result<bool> {
-    PageChangesReader part(batch.changes);
-    return part.head().sqlite_version == kApplicationsSqlite && (batch.part != 0 || part.next()) &&
-           describe_summary(part.summary()).empty();
+    pages::PageChangesReader part(batch.changes);
+    return part.head().sqlite_version == pages::kApplicationsSqlite &&
+           (batch.part != 0 || part.next()) && describe_summary(part.summary()).empty();
   });
   return is_of_mount.value_or(false);
 }

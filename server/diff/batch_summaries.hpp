@@ -9,13 +9,13 @@
 namespace quorate {
 
 // For the entries of release 0.2, which have the rows themselves.
-BatchSummary summary_of_rows(const std::string& changes);
+pages::BatchSummary summary_of_rows(const std::string& changes);
 
 // Whether the name occurs in the SQL, other than as part of a longer one.
 bool mentions_table(const std::string& sql, const std::string& name);
 
 // Returns what the batch did; with `only`, what it did to that table. That may be empty.
-std::string describe_summary(const BatchSummary& summary, const std::string& only = {});
+std::string describe_summary(const pages::BatchSummary& summary, const std::string& only = {});
 
 // Takes the last part of a batch. Such a commit has pages, and counts no rows.
 bool is_commit_of_mount(const BatchRecord& batch);

@@ -9,7 +9,7 @@
 namespace quorate {
 namespace {
 
-diff::CommitEffects chosen_effects(BatchSummary summary, const diff::RowChoice& choice) {
+diff::CommitEffects chosen_effects(pages::BatchSummary summary, const diff::RowChoice& choice) {
   // A summary has only names. A virtual table writes to several tables at once, which tells them
   // from an ordinary one such as user_data.
   std::map<std::string, int> shadows;
@@ -51,9 +51,9 @@ void CommitReader::read_part(const BatchRecord& part) {
     batch_.rows += part.changes;
     if (part.is_last) batch_.summary = summary_of_rows(batch_.rows);
   } else if (!part.changes.empty()) {
-    PageChangesReader pages(part.changes);
+    pages::PageChangesReader pages(part.changes);
     batch_.needs_replay =
-        job_.database.is_volume || pages.head().sqlite_version == kApplicationsSqlite;
+        job_.database.is_volume || pages.head().sqlite_version == pages::kApplicationsSqlite;
     if (pages.head().is_last) batch_.summary = pages.summary();
     while (pages.next()) batch_.pages.push_back(pages.page());
   }

@@ -50,7 +50,7 @@ class CommitReader {
     // In the format of release 0.2.
     std::string rows = {};
     bool needs_replay = false;
-    BatchSummary summary = {};
+    pages::BatchSummary summary = {};
   };
 
   void read_part(const BatchRecord& part);

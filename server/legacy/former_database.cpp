@@ -187,19 +187,19 @@ std::optional<Compatibility> release_of_files(const NodeConfig& node) {
   const auto found = attempt([&]() -> Result<std::optional<Compatibility>> {
     if (node.witness || !fs::is_directory(node.log) || is_former_database(node))
       return std::nullopt;
-    const fs::path state = state_file_of(node.database);
+    const fs::path state = pages::state_file_of(node.database);
     if (!fs::exists(state)) {
       SQLite::Database database = open_for_reading(node.database, has_wal(node.database));
-      const std::optional<std::int64_t> format = find_file_format(database);
+      const std::optional<std::int64_t> format = pages::find_file_format(database);
       return format && *format < std::to_underlying(ClusterFormat::pages)
                  ? std::optional(Compatibility::v0_2)
                  : std::nullopt;
     }
     // This first look leaves the files of later releases untouched.
-    if (SQLite::Database stored = open_for_reading(state, false); has_stamps(stored))
+    if (SQLite::Database stored = open_for_reading(state, false); pages::has_stamps(stored))
       return Compatibility::v0_4;
     SQLite::Database whole = open_for_reading(state, has_wal(state));
-    if (!whole.tableExists("state") || has_stamps(whole)) return std::nullopt;
+    if (!whole.tableExists("state") || pages::has_stamps(whole)) return std::nullopt;
     return Compatibility::v0_3;
   });
   return found.value_or(std::nullopt);

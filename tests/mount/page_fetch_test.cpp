@@ -27,7 +27,7 @@ struct MovingDatabase {
     for (const PageNumber page : changed) {
       // Few contents, so that pages and digests return to what they were.
       pages[page] = std::to_string(random() % 3);
-      checksums.set(page, checksum_of(page, pages[page]));
+      checksums.set(page, pages::checksum_of(page, pages[page]));
     }
     recent.add(before, checksums.digest(), changed);
   }
@@ -54,8 +54,8 @@ struct MovingDatabase {
   std::mt19937 random;
   bool hides_changes = false;
   std::map<PageNumber, std::string> pages = {};
-  Checksums checksums = {};
-  RecentPages recent = {};
+  pages::Checksums checksums = {};
+  pages::RecentPages recent = {};
 };
 
 // Returns whether the replica was the database after each of many fetches.
@@ -66,7 +66,7 @@ bool follows(unsigned seed, bool hides_changes) {
   PageFetch fetch{.ask = [&](const PageQuery& query) { return database.reply_to(query); },
                   .checksum =
                       [&](PageNumber page) {
-                        return replica.contains(page) ? checksum_of(page, replica[page]) : 0;
+                        return replica.contains(page) ? pages::checksum_of(page, replica[page]) : 0;
                       },
                   .put = [&](PageNumber page, std::string_view bytes) -> Result<void> {
                     replica[page] = bytes;

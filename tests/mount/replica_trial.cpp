@@ -28,7 +28,7 @@ ReplicaTrial::ReplicaTrial(std::mt19937& random, std::uint32_t page_bytes, int a
   for (PageNumber page = 1; page <= file.checksums().pages(); ++page) {
     std::string& bytes = cluster_[page];
     file.file().read(std::uint64_t{page - 1} * page_bytes, page_bytes, bytes).value();
-    make_common({}, page, bytes);
+    pages::make_common({}, page, bytes);
     file.write(page, bytes).value();
   }
   replica_.emplace(std::move(file),
@@ -133,29 +133,30 @@ bool ReplicaTrial::decide(const HeldCommit& commit) {
 
 std::uint64_t ReplicaTrial::cluster_digest() const {
   std::uint64_t digest = 0;
-  for (const auto& [page, bytes] : cluster_) digest += checksum_of(page, bytes);
+  for (const auto& [page, bytes] : cluster_) digest += pages::checksum_of(page, bytes);
   return digest;
 }
 
 void ReplicaTrial::apply_cluster() {
   is_helping_ = true;
-  PageFile file(path(), PageFile::Access::write);
+  pages::PageFile file(path(), pages::PageFile::Access::write);
   file.begin_writing();
   std::string first;
   file.read(1, first);
   const auto count = static_cast<PageNumber>(cluster_.size());
   for (PageNumber page = 2; page <= count; ++page) file.write(page, cluster_.at(page));
-  file.write_first_page(cluster_.at(1),
-                        count < layout_of(first, 0).pages ? std::optional(count) : std::nullopt);
+  file.write_first_page(cluster_.at(1), count < pages::layout_of(first, 0).pages
+                                            ? std::optional(count)
+                                            : std::nullopt);
   file.commit();
   is_helping_ = has_unpublished_commit = false;
 }
 
 bool ReplicaTrial::is_level() const {
-  PageFile file(path(), PageFile::Access::read);
+  pages::PageFile file(path(), pages::PageFile::Access::read);
   std::string first;
   file.read(1, first);
-  const std::uint64_t seen = file.compute_checksums(layout_of(first, 0)).digest();
+  const std::uint64_t seen = file.compute_checksums(pages::layout_of(first, 0)).digest();
   return seen == cluster_digest() && seen == replica_->checksums().digest();
 }
 

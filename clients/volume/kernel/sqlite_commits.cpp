@@ -19,7 +19,7 @@ bool lacks_last_page(std::string_view header, std::uint64_t file_bytes) {
   if (header.size() < format::kHeaderBytes ||
       format::field_at(header, kCounterField) != format::field_at(header, kCountValidField))
     return false;
-  const PageLayout layout = layout_of(header, 0);
+  const pages::PageLayout layout = pages::layout_of(header, 0);
   return file_bytes + layout.page_bytes <= layout.file_bytes();
 }
 

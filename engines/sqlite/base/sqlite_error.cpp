@@ -153,4 +153,8 @@ Error to_error(const SQLite::Exception& exception) {
                     exception.what());
 }
 
+void throw_damage(const std::string& what) {
+  throw SQLite::Exception(what, SQLITE_CORRUPT);
+}
+
 }  // namespace quorate

@@ -52,4 +52,7 @@ auto guarded(Operation&& operation) -> decltype(operation()) {
   }
 }
 
+// Throws SQLite::Exception with SQLITE_CORRUPT.
+[[noreturn]] void throw_damage(const std::string& what);
+
 }  // namespace quorate

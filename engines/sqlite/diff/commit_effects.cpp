@@ -42,7 +42,7 @@ class DatabaseCommitWatch final : public CommitWatch {
 }  // namespace
 
 void CommitEffects::add(const std::string& file, const StateComparison& comparison) {
-  BatchSummary summary;
+  pages::BatchSummary summary;
   for (const SchemaChange& change : comparison.schema_changes()) {
     const char* const verb = change.before.empty()  ? "CREATE "
                              : change.after.empty() ? "DROP "

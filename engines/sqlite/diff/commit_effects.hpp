@@ -19,7 +19,7 @@ struct CommitEffects {
   struct Database {
     // The path in a volume; otherwise empty.
     std::string file = {};
-    BatchSummary summary = {};
+    pages::BatchSummary summary = {};
     // One of its two states cannot be read.
     bool is_unknown = false;
   };

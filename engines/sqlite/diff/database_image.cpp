@@ -19,7 +19,7 @@ DatabaseImage::DatabaseImage(PageSource& source, const Pulse& pulse)
   std::string first;
   source.read(1, first);
   if (!has_sqlite_magic(first)) throw UnreadableDatabase("it is encrypted, or no database");
-  layout_ = layout_of(first, 0);
+  layout_ = pages::layout_of(first, 0);
   if (layout_.page_bytes != first.size() || layout_.usable_bytes < kMinUsableBytes)
     throw UnreadableDatabase("its page size is not valid");
   if (pages() == 0 ||

@@ -56,7 +56,7 @@ class DatabaseImage {
  private:
   PageSource& source_;
   const Pulse& pulse_;
-  PageLayout layout_;
+  pages::PageLayout layout_;
   StoredEncoding encoding_ = StoredEncoding::utf8;
   std::int32_t user_version_ = 0;
 };

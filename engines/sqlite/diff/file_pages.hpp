@@ -11,7 +11,8 @@ namespace quorate::diff {
 
 class FilePages final : public PageSource {
  public:
-  explicit FilePages(const std::filesystem::path& file) : file_(file, PageFile::Access::read) {}
+  explicit FilePages(const std::filesystem::path& file)
+      : file_(file, pages::PageFile::Access::read) {}
 
   // Keeps the present state until release().
   void pin() {
@@ -25,7 +26,7 @@ class FilePages final : public PageSource {
   void read(PageNumber page, std::string& bytes) override { file_.read(page, bytes); }
 
  private:
-  PageFile file_;
+  pages::PageFile file_;
   PageNumber pages_ = 0;
 };
 

@@ -13,7 +13,7 @@
 
 namespace quorate::diff {
 
-using RowCounts = BatchSummary::Rows;
+using RowCounts = pages::BatchSummary::Rows;
 
 struct TableDifference {
   // Gets null for a state that lacks the row. Returns whether more are wanted.

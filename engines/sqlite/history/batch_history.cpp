@@ -75,7 +75,7 @@ void BatchHistory::add_definition(std::string_view table, std::string_view sql) 
 void BatchHistory::add_move(const TableMove& move) {
   add_record(move.to ? kRenameKind : kDropKind, move.is_recorded ? 1 : 0, move.from,
              move.to.value_or(""));
-  if (move.is_recorded) append_item(new_items_, HistoryItem::gone, move.from);
+  if (move.is_recorded) pages::append_item(new_items_, pages::HistoryItem::gone, move.from);
 }
 
 void BatchHistory::add_presence() {
@@ -83,16 +83,16 @@ void BatchHistory::add_presence() {
 }
 
 void BatchHistory::set_settings(HistorySettings wanted) {
-  append_item(new_items_, HistoryItem::settings, encode(wanted));
+  pages::append_item(new_items_, pages::HistoryItem::settings, encode(wanted));
   wanted_ = std::move(wanted);
 }
 
 void BatchHistory::set_note(std::string_view key, std::optional<std::string_view> value) {
-  if (!value) return append_item(new_items_, HistoryItem::removed_note, key);
+  if (!value) return pages::append_item(new_items_, pages::HistoryItem::removed_note, key);
   Encoder note;
   note.put(key);
   note.put(*value);
-  append_item(new_items_, HistoryItem::note, note.take());
+  pages::append_item(new_items_, pages::HistoryItem::note, note.take());
 }
 
 void BatchHistory::keep_transaction(const std::string& id, const std::string& user,
@@ -173,7 +173,7 @@ std::string BatchHistory::take(std::size_t max_bytes) {
   while (has_more() && (items.size() < max_bytes || items.empty())) {
     write_next_record();
     if (!has_more() || blocks_.size() >= HistoryBlockWriter::kBlockBytes)
-      append_item(items, HistoryItem::block, blocks_.take());
+      pages::append_item(items, pages::HistoryItem::block, blocks_.take());
   }
   if (has_more()) return items;
   if (!kept_items_.empty()) sealed_settings_ = settings_;

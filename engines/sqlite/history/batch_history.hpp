@@ -86,7 +86,7 @@ class BatchHistory {
   std::string kept_items_;
 
   // The first `spilled_` bytes of the records are in the file, and the rest in the buffer.
-  SpillFile file_;
+  pages::SpillFile file_;
   std::uint64_t spilled_ = 0;
   std::string buffer_;
   // Records refer to these by their place.

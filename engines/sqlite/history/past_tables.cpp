@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "core/util/ascii.hpp"
+#include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/history/recorded_tables.hpp"
 #include "engines/sqlite/pages/layout/page_layout.hpp"
 

@@ -24,11 +24,11 @@ bool is_applications(const std::filesystem::path& file) {
   std::string header;
   return opened && (*opened)->read(0, format::kHeaderBytes, header) &&
          header.size() == format::kHeaderBytes &&
-         format::field_at(header, format::kSqliteVersionField) == kApplicationsSqlite;
+         format::field_at(header, format::kSqliteVersionField) == pages::kApplicationsSqlite;
 }
 
 Result<void> mark_as_applications(const std::filesystem::path& file) {
-  return write_header_field(file, format::kSqliteVersionField, 4, kApplicationsSqlite);
+  return write_header_field(file, format::kSqliteVersionField, 4, pages::kApplicationsSqlite);
 }
 
 Result<void> leave_write_ahead_log(const std::filesystem::path& file) {

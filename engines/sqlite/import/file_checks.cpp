@@ -90,7 +90,7 @@ Result<void> check_header(std::string_view header, std::uint64_t size) {
     return fail(ErrorCode::corrupt, "It is not a SQLite database.");
   if (size < format::kHeaderBytes)
     return fail(ErrorCode::corrupt, "It is not a SQLite database: it is cut off in its header.");
-  const std::uint32_t page_bytes = layout_of(header, 0).page_bytes;
+  const std::uint32_t page_bytes = pages::layout_of(header, 0).page_bytes;
   if (!format::is_page_size(page_bytes))
     return fail(ErrorCode::corrupt, "It is not a SQLite database: its page size is invalid.");
   if (header[kWriteVersion] > kWithLog || header[kReadVersion] > kWithLog)
@@ -100,7 +100,7 @@ Result<void> check_header(std::string_view header, std::uint64_t size) {
 
 Result<void> check_all_pages(const std::filesystem::path& file, std::string_view header,
                              std::uint64_t size) {
-  PageLayout layout = layout_of(header, 0);
+  pages::PageLayout layout = pages::layout_of(header, 0);
   // Before 3.7, SQLite kept no page count, and updated only the first of these two counters.
   if (layout.pages == 0 || format::field_at(header, 24) != format::field_at(header, 92))
     layout.pages = static_cast<PageNumber>((size + layout.page_bytes - 1) / layout.page_bytes);
@@ -142,7 +142,8 @@ Result<void> check_whole_journal(const std::filesystem::path& file) {
         return fail(ErrorCode::corrupt,
                     "Its -journal file is cut off. Copy both again from their source.");
     }
-    const PageLayout layout = layout_of(InspectedFile(file).read(0, format::kHeaderBytes), 0);
+    const pages::PageLayout layout =
+        pages::layout_of(InspectedFile(file).read(0, format::kHeaderBytes), 0);
     const WalSurvey wal = survey_wal_of(file, layout.page_bytes);
     // The WAL index has the number of committed frames, and their salt.
     const std::string index = InspectedFile(file, "-shm").read(0, 40);
@@ -157,7 +158,7 @@ Result<void> check_whole_journal(const std::filesystem::path& file) {
 Result<void> check_no_cksumvfs(const std::filesystem::path& file) {
   return guarded([&file]() -> Result<void> {
     const InspectedFile database(file);
-    const PageLayout layout = layout_of(database.read(0, format::kHeaderBytes), 0);
+    const pages::PageLayout layout = pages::layout_of(database.read(0, format::kHeaderBytes), 0);
     if (layout.page_bytes - layout.usable_bytes != 8) return {};
     const std::string page = database.read(0, layout.page_bytes);
     std::uint32_t first = 0;

@@ -138,11 +138,11 @@ Result<void> accept_database(const std::filesystem::path& file, const DatabasePo
     return policy.serves_applications ? fail(with_mount_advice(passed.error())) : passed;
   Connection connection(file, Connection::Access::apply);
   SQLite::Database& database = connection.database();
-  policy.has_own_table ? create_own_table(database) : drop_own_tables(database);
+  policy.has_own_table ? pages::create_own_table(database) : drop_own_tables(database);
   // Writing page 1 records that this version of SQLite has checked the indexes.
   if (!policy.has_own_table) rewrite_first_page(database);
   // Each node would have to copy a base that is longer than its pages.
-  return WriteAheadLog(database, {.growth_bytes = 0}).empty();
+  return pages::WriteAheadLog(database, {.growth_bytes = 0}).empty();
 }
 
 }  // namespace quorate

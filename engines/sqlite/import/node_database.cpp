@@ -19,13 +19,13 @@ namespace fs = std::filesystem;
 // Whether the state's id is where the row of _cluster_meta has been. Then the file is this node's,
 // however it looks to SQL.
 bool belongs_to_state(const fs::path& file) {
-  if (!fs::exists(state_file_of(file))) return false;
+  if (!fs::exists(pages::state_file_of(file))) return false;
   try {
-    StateDatabase state(state_file_of(file), StateDatabase::Access::read);
+    pages::StateDatabase state(pages::state_file_of(file), pages::StateDatabase::Access::read);
     std::string id(sizeof(std::uint64_t), '\0');
     format::set_field(id, 0, id.size(), state.id());
     std::string page;
-    PageFile(file, PageFile::Access::read).read(state.checkpoint().own_page, page);
+    pages::PageFile(file, pages::PageFile::Access::read).read(state.checkpoint().own_page, page);
     return page.contains(id);
   } catch (const SQLite::Exception&) {
     return false;
@@ -33,22 +33,24 @@ bool belongs_to_state(const fs::path& file) {
 }
 
 // Fails with anything but SQLITE_CORRUPT for a file that may be another program's.
-std::unique_ptr<SqliteCopy> open_by_format(const fs::path& file) {
+std::unique_ptr<pages::SqliteCopy> open_by_format(const fs::path& file) {
   // A reader could not roll back the journal that another program has left.
   SQLite::Database database = open_own_database(file, true);
   database.exec("PRAGMA writable_schema = ON");
-  const std::optional<std::int64_t> format = find_file_format(database);
-  if (!is_format_of_pages(format) && belongs_to_state(file))
+  const std::optional<std::int64_t> format = pages::find_file_format(database);
+  if (!pages::is_format_of_pages(format) && belongs_to_state(file))
     throw_damage("_cluster_meta is not as it was written");
   if (!format) return nullptr;
-  if (is_later_format(format)) throw_later_format(database, *format);
-  if (!is_format_of_pages(format)) return std::make_unique<RowCopy>(file);
-  return std::make_unique<PageCopy>(file, load_own_row(database), find_own_page(database));
+  if (pages::is_later_format(format)) pages::throw_later_format(database, *format);
+  if (!pages::is_format_of_pages(format)) return std::make_unique<RowCopy>(file);
+  return std::make_unique<pages::PageCopy>(file, pages::load_own_row(database),
+                                           pages::find_own_page(database));
 }
 
 }  // namespace
 
-std::unique_ptr<SqliteCopy> open_replica(const fs::path& file, const DatabasePolicy& policy) {
+std::unique_ptr<pages::SqliteCopy> open_replica(const fs::path& file,
+                                                const DatabasePolicy& policy) {
   if (has_state(file)) unpack_snapshot(file);
   try {
     return policy.has_own_table ? open_by_format(file) : open_plain_database(file);
@@ -86,9 +88,9 @@ Result<void> add_meta(const fs::path& file, const ClusterMeta& meta, const Datab
   keep_private(link_target(file));
   SQLite::Database database = open_own_database(file, true);
   use_write_ahead_log(database);
-  create_own_table(database);
-  remove_database(state_file_of(file));
-  return PageCopy::create(file, find_own_page(database), meta);
+  pages::create_own_table(database);
+  remove_database(pages::state_file_of(file));
+  return pages::PageCopy::create(file, pages::find_own_page(database), meta);
 }
 
 }  // namespace quorate

@@ -13,8 +13,8 @@ namespace quorate {
 
 // Returns null if the database has never belonged to a cluster. That one, a damaged one and one of
 // a later release are left as they are.
-std::unique_ptr<SqliteCopy> open_replica(const std::filesystem::path& file,
-                                         const DatabasePolicy& policy);
+std::unique_ptr<pages::SqliteCopy> open_replica(const std::filesystem::path& file,
+                                                const DatabasePolicy& policy);
 
 // Whether nothing in the database belongs to the user.
 bool is_blank_database(const std::filesystem::path& file);

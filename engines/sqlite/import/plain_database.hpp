@@ -14,7 +14,7 @@ namespace quorate {
 // Returns null if the database has not been created yet. If the file has content but no stamp, see
 // PageCopy::open_unstamped(). It then fails with SQLITE_CORRUPT unless the file is sound and was
 // closed in order.
-std::unique_ptr<SqliteCopy> open_plain_database(const std::filesystem::path& file);
+std::unique_ptr<pages::SqliteCopy> open_plain_database(const std::filesystem::path& file);
 
 // Replaces the files with an empty database that has this meta, durably, with three fsyncs. If it
 // is interrupted, the database has not been created.
@@ -26,6 +26,6 @@ Result<void> create_plain_database(const std::filesystem::path& file, const Clus
 Result<void> finish_plain_creation(const std::filesystem::path& file);
 
 // Returns the row of a closed plain database, or nullopt if the file and its state are not one.
-std::optional<OwnRow> find_plain_row(const std::filesystem::path& file);
+std::optional<pages::OwnRow> find_plain_row(const std::filesystem::path& file);
 
 }  // namespace quorate

@@ -59,7 +59,8 @@ class Output {
       throw SQLite::Exception("The disk does not take the copy", SQLITE_IOERR_WRITE);
   }
 
-  void append_state(const Head& head, const std::function<void(const OutcomeSink&)>& outcomes,
+  void append_state(const Head& head,
+                    const std::function<void(const pages::OutcomeSink&)>& outcomes,
                     const HistorySource& history) {
     if (head.own_page == 0) append(std::string(kAdopterBytes, '\0'));
     const std::uint64_t pages_bytes = at_ + buffer_.size();
@@ -67,13 +68,13 @@ class Output {
     for (const std::string& text :
          {head.meta.cluster_id, to_text(head.meta.membership), head.meta.accounts})
       out.put(std::string_view(text));
-    put(out, progress_of(head.meta));
+    put(out, pages::progress_of(head.meta));
     out.put(head.own_page);
     out.put(head.pages_digest);
     out.put(head.sqlite_version);
     if (head.is_repair) out.put(true);
     append_record(out.take());
-    outcomes([this](const StoredOutcome& outcome) {
+    outcomes([this](const pages::StoredOutcome& outcome) {
       Encoder record;
       record.put(outcome.key);
       record.put(outcome.expires_us);
@@ -116,8 +117,8 @@ class Input {
   explicit Input(const fs::path& path)
       : file_(open_file(path, Disk::Access::read)), size_(file_->size().value_or(0)) {}
 
-  PageLayout layout(PageNumber own_page) {
-    const PageLayout layout = layout_of(bytes_at(0, format::kHeaderBytes), own_page);
+  pages::PageLayout layout(PageNumber own_page) {
+    const pages::PageLayout layout = pages::layout_of(bytes_at(0, format::kHeaderBytes), own_page);
     if (layout.page_bytes < 512 || layout.pages == 0 || own_page == 1 || own_page > layout.pages)
       throw_damage("its header is wrong");
     return layout;
@@ -125,7 +126,7 @@ class Input {
 
   std::string header() { return std::string(bytes_at(0, format::kHeaderBytes)); }
   // Valid until something else is read.
-  std::string_view adopter(const PageLayout& layout) {
+  std::string_view adopter(const pages::PageLayout& layout) {
     return bytes_at(layout.file_bytes(), kAdopterBytes);
   }
 
@@ -134,13 +135,13 @@ class Input {
     return format::field_at(bytes_at(format::kSqliteVersionField, 4), 0);
   }
 
-  Checksums checksums(const PageLayout& layout) {
-    Checksums checksums;
+  pages::Checksums checksums(const pages::PageLayout& layout) {
+    pages::Checksums checksums;
     std::string bytes;
     for (PageNumber page = 1; page <= layout.pages; ++page) {
       bytes = bytes_at(std::uint64_t{page - 1} * layout.page_bytes, layout.page_bytes);
-      make_common(layout, page, bytes);
-      checksums.set(page, checksum_of(page, bytes));
+      pages::make_common(layout, page, bytes);
+      checksums.set(page, pages::checksum_of(page, bytes));
     }
     return checksums;
   }
@@ -155,7 +156,7 @@ class Input {
     const std::string cluster_id = in.get_string();
     auto membership = parse_membership(in.get_view());
     std::string accounts = in.get_string();
-    Head head{.meta = meta_of(get_progress(in)),
+    Head head{.meta = meta_of(pages::get_progress(in)),
               .own_page = in.get<PageNumber>(),
               .pages_digest = in.get<std::uint64_t>(),
               .sqlite_version = in.get<std::uint32_t>(),
@@ -168,7 +169,7 @@ class Input {
   }
 
   // Must follow read_head().
-  void read_state(const OutcomeSink& take, const HistorySink& take_history) {
+  void read_state(const pages::OutcomeSink& take, const pages::HistorySink& take_history) {
     for (std::string_view record = next_record(); !record.empty(); record = next_record()) {
       Decoder in(record);
       take({.key = in.get_view(), .expires_us = in.get<std::int64_t>(), .bytes = in.get_view()});
@@ -230,23 +231,23 @@ void check_kind(PageNumber own_page, const DatabasePolicy& policy) {
   if (policy.has_own_table && own_page == 0) throw_damage("it has no _cluster_meta");
 }
 
-OwnRow row_of(const Head& head) {
+pages::OwnRow row_of(const Head& head) {
   return {.cluster_id = head.meta.cluster_id,
           .node_id = {},
           .role = {},
-          .progress = progress_of(head.meta),
+          .progress = pages::progress_of(head.meta),
           .has_accounts = !head.meta.accounts.empty(),
           .pages_digest = head.pages_digest,
           .sqlite_version = head.sqlite_version,
           .format = head.own_page == 0 ? ClusterFormat::databases : head.meta.membership.format};
 }
 
-void write_adopted_row(const fs::path& file, Input& input, const PageLayout& layout,
-                       const OwnRow& row) {
+void write_adopted_row(const fs::path& file, Input& input, const pages::PageLayout& layout,
+                       const pages::OwnRow& row) {
   const std::unique_ptr<DiskFile> output = open_file(file, Disk::Access::write);
   if (layout.policy().has_own_table) {
     return throw_if_failed(output->write(std::uint64_t{layout.own_page - 1} * layout.page_bytes,
-                                         own_page_with(row, layout)));
+                                         pages::own_page_with(row, layout)));
   }
   Encoder out;
   out.put(true);
@@ -256,22 +257,23 @@ void write_adopted_row(const fs::path& file, Input& input, const PageLayout& lay
   if (adopter.size() > kAdopterBytes)
     throw SQLite::Exception("The node's id is too long.", SQLITE_TOOBIG);
   std::string header = input.header();
-  put_header_stamp(header, row);
+  pages::put_header_stamp(header, row);
   throw_if_failed(output->write(0, header));
   throw_if_failed(output->write(layout.file_bytes(), adopter));
 }
 
 // Returns nullopt if no node has adopted the snapshot.
-std::optional<OwnRow> load_adopted_row(const fs::path& file, Input& input, const Head& head) {
+std::optional<pages::OwnRow> load_adopted_row(const fs::path& file, Input& input,
+                                              const Head& head) {
   if (head.own_page != 0) {
     SQLite::Database adopted = open_leniently(file);
-    if (!is_format_of_pages(find_file_format(adopted))) return std::nullopt;
-    return load_own_row(adopted);
+    if (!pages::is_format_of_pages(pages::find_file_format(adopted))) return std::nullopt;
+    return pages::load_own_row(adopted);
   }
-  const std::optional<OwnRow> stamp = load_header_stamp(input.header());
+  const std::optional<pages::OwnRow> stamp = pages::load_header_stamp(input.header());
   Decoder in(input.adopter(input.layout(0)));
   if (!stamp || !in.get_bool()) return std::nullopt;
-  OwnRow row = row_of(head);
+  pages::OwnRow row = row_of(head);
   row.node_id = in.get_string();
   row.role = in.get_string();
   row.state_id = stamp->state_id;
@@ -279,7 +281,7 @@ std::optional<OwnRow> load_adopted_row(const fs::path& file, Input& input, const
   return row;
 }
 
-void put_snapshot(PinnedCopy& copy, Output output) {
+void put_snapshot(pages::PinnedCopy& copy, Output output) {
   copy.for_each_page([&output](std::string_view page) { output.append(page); });
   Head head{.meta = meta_of(copy.row()),
             .own_page = copy.layout().own_page,
@@ -289,9 +291,11 @@ void put_snapshot(PinnedCopy& copy, Output output) {
   copy.state().load(head.meta);
   output.append_state(
       head,
-      [&](const OutcomeSink& take) { copy.state().for_each_outcome(head.meta.elapsed_us, take); },
-      [&](const HistorySink& take) {
-        HistoryStore(copy.state().database()).for_each_record(take);
+      [&](const pages::OutcomeSink& take) {
+        copy.state().for_each_outcome(head.meta.elapsed_us, take);
+      },
+      [&](const pages::HistorySink& take) {
+        pages::HistoryStore(copy.state().database()).for_each_record(take);
       });
 }
 
@@ -309,33 +313,33 @@ std::uint64_t size_of_pages(const fs::path& file) {
   return Input(file).layout(0).file_bytes();
 }
 
-void write_pages(PinnedCopy& copy, const fs::path& target) {
+void write_pages(pages::PinnedCopy& copy, const fs::path& target) {
   Output output(target, 0);
   copy.for_each_page([&output](std::string_view page) { output.append(page); });
   output.flush();
-  if (copy.row().sqlite_version == kApplicationsSqlite)
+  if (copy.row().sqlite_version == pages::kApplicationsSqlite)
     throw_if_failed(mark_as_applications(target));
 }
 
-void write_snapshot(PinnedCopy& copy, const fs::path& target) {
+void write_snapshot(pages::PinnedCopy& copy, const fs::path& target) {
   put_snapshot(copy, Output(target, 0));
 }
 
-void pass_snapshot(PinnedCopy& copy, const SnapshotSink& take) {
+void pass_snapshot(pages::PinnedCopy& copy, const SnapshotSink& take) {
   put_snapshot(copy, Output(take));
 }
 
 void add_state_to_base(const fs::path& file, const ClusterMeta& meta,
-                       const std::function<void(const OutcomeSink&)>& outcomes,
+                       const std::function<void(const pages::OutcomeSink&)>& outcomes,
                        const HistorySource& history, const DatabasePolicy& policy) {
   Head head{.meta = meta};
   {
     SQLite::Database base = open_leniently(file);
-    head.own_page = find_own_page(base);
+    head.own_page = pages::find_own_page(base);
   }
   check_kind(head.own_page, policy);
   Input input(file);
-  const PageLayout layout = input.layout(head.own_page);
+  const pages::PageLayout layout = input.layout(head.own_page);
   head.pages_digest = input.checksums(layout).digest();
   head.sqlite_version = input.sqlite_version();
   cut_off(file, layout.file_bytes());
@@ -347,36 +351,38 @@ void adopt_snapshot(const fs::path& file, const std::optional<ClusterMeta>& own,
   Input input(file);
   const Head head = input.read_head();
   check_kind(head.own_page, policy);
-  input.read_state([](const StoredOutcome&) {}, [](std::string_view) {});
-  const PageLayout layout = input.layout(head.own_page);
+  input.read_state([](const pages::StoredOutcome&) {}, [](std::string_view) {});
+  const pages::PageLayout layout = input.layout(head.own_page);
   if (input.checksums(layout).digest() != head.pages_digest)
     throw_damage("the pages in the snapshot do not match their digest");
-  OwnRow row = row_of(head);
+  pages::OwnRow row = row_of(head);
   row.node_id = own ? own->node_id : "";
   row.role = own ? own->role : "";
-  row.state_id = new_state_id(layout);
+  row.state_id = pages::new_state_id(layout);
   write_adopted_row(file, input, layout, row);
 }
 
 void unpack_snapshot(const fs::path& file) {
   Input input(file);
   const Head head = input.read_head();
-  const std::optional<OwnRow> row = load_adopted_row(file, input, head);
+  const std::optional<pages::OwnRow> row = load_adopted_row(file, input, head);
   if (!row) {
     throw ThrownError({.code = ErrorCode::identity_mismatch,
                        .message = "It is a snapshot, and not a node's database."});
   }
-  const PageLayout layout = input.layout(head.own_page);
-  throw_if_failed(StateDatabase::create(state_file_of(file), row->state_id, row->format));
+  const pages::PageLayout layout = input.layout(head.own_page);
+  throw_if_failed(
+      pages::StateDatabase::create(pages::state_file_of(file), row->state_id, row->format));
   {
-    CopyState state(state_file_of(file), footprint_of(layout.policy()));
-    StateDatabase& database = state.database();
-    state.write_history([&](HistoryKeeper& history) {
-      input.read_state([&database](const StoredOutcome& outcome) { database.store(outcome); },
-                       [&history](std::string_view record) { history.load(record); });
+    pages::CopyState state(pages::state_file_of(file), footprint_of(layout.policy()));
+    pages::StateDatabase& database = state.database();
+    state.write_history([&](pages::HistoryKeeper& history) {
+      input.read_state(
+          [&database](const pages::StoredOutcome& outcome) { database.store(outcome); },
+          [&history](std::string_view record) { history.load(record); });
     });
-    Checksums checksums = input.checksums(layout);
-    Checkpoint checkpoint = checkpoint_of(*row, layout, checksums);
+    pages::Checksums checksums = input.checksums(layout);
+    pages::Checkpoint checkpoint = pages::checkpoint_of(*row, layout, checksums);
     checkpoint.is_repair = head.is_repair;
     throw_if_failed(
         state.reset(checkpoint, checksums,
@@ -390,7 +396,7 @@ Result<ClusterMeta> read_snapshot_meta(const fs::path& file) {
   return guarded([&]() -> Result<ClusterMeta> {
     if (has_state(file)) return Input(file).read_head().meta;
     SQLite::Database former = open_leniently(file);
-    if (find_file_format(former) != 2) throw_damage("it is not a snapshot");
+    if (pages::find_file_format(former) != 2) throw_damage("it is not a snapshot");
     return load_meta(former).value();
   });
 }

@@ -15,7 +15,7 @@
 
 namespace quorate {
 
-using HistorySource = std::function<void(const HistorySink&)>;
+using HistorySource = std::function<void(const pages::HistorySink&)>;
 
 // Whether the file ends with a state. Never opens a node's database: closing it would release
 // the process's locks.
@@ -24,16 +24,16 @@ bool has_state(const std::filesystem::path& file);
 std::uint64_t size_of_pages(const std::filesystem::path& file);
 
 // Write the copy to a new file, which is not durable yet.
-void write_pages(PinnedCopy& copy, const std::filesystem::path& target);
-void write_snapshot(PinnedCopy& copy, const std::filesystem::path& target);
+void write_pages(pages::PinnedCopy& copy, const std::filesystem::path& target);
+void write_snapshot(pages::PinnedCopy& copy, const std::filesystem::path& target);
 // Passes on the bytes that write_snapshot() would write.
 using SnapshotSink = std::function<void(std::string_view bytes)>;
-void pass_snapshot(PinnedCopy& copy, const SnapshotSink& take);
+void pass_snapshot(pages::PinnedCopy& copy, const SnapshotSink& take);
 
 // Turns a base into a snapshot, which is not durable yet. Can be repeated. `outcomes` passes each
 // of them to its argument. The base must have been accepted for this kind of database.
 void add_state_to_base(const std::filesystem::path& file, const ClusterMeta& meta,
-                       const std::function<void(const OutcomeSink&)>& outcomes,
+                       const std::function<void(const pages::OutcomeSink&)>& outcomes,
                        const HistorySource& history, const DatabasePolicy& policy);
 
 // Checks all of the snapshot, and writes the node's own row into it, with the node_id and role of

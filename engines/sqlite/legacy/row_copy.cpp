@@ -5,6 +5,7 @@
 
 #include "core/storage/file.hpp"
 #include "core/storage/paced_writeback.hpp"
+#include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/pages/layout/page_changes.hpp"
 #include "engines/sqlite/schema/indexes.hpp"
 #include "engines/sqlite/schema/schema.hpp"
@@ -20,7 +21,7 @@ ClusterMeta load_existing_meta(SQLite::Database& database) {
 }
 
 Result<void> finish_snapshot(Connection& connection) {
-  WriteAheadLog log(connection.database());
+  pages::WriteAheadLog log(connection.database());
   return log.empty();
 }
 
@@ -68,7 +69,7 @@ Result<void> RowCopy::write_meta(const ClusterMeta& meta) {
 
 // A row that differs from the leader's is overwritten. The copies are compared before the switch.
 Result<void> RowCopy::apply(std::string_view changes) {
-  if (are_page_changes(changes))
+  if (pages::are_page_changes(changes))
     return fail(ErrorCode::corrupt, "A log entry has pages, and this copy still takes rows.");
   if (auto begun = begin_writing(); !begun || changes.empty()) return begun;
   digest_.add_blob(changes);
@@ -111,7 +112,7 @@ Result<void> RowCopy::check_health() {
   return watch_.check_unchanged();
 }
 
-void RowCopy::for_each_outcome(const OutcomeSink& take) {
+void RowCopy::for_each_outcome(const pages::OutcomeSink& take) {
   RawStatement rows(connection_.handle(),
                     "SELECT key, expires_us, outcome FROM _cluster_keys WHERE +expires_us > ?");
   rows.bind(1, meta_.elapsed_us);
@@ -137,7 +138,7 @@ Result<void> adopt_row_snapshot(const std::filesystem::path& file,
   Connection connection(file, Connection::Access::write);
   SQLite::Database& database = connection.database();
   if (auto sound = check_for_damage(database); !sound) return sound;
-  if (find_file_format(database) != 2) throw_damage("it is not a snapshot");
+  if (pages::find_file_format(database) != 2) throw_damage("it is not a snapshot");
   repair_indexes(database);
   ClusterMeta meta = load_existing_meta(database);
   if (own) {
@@ -154,7 +155,7 @@ Position copy_rows(const std::filesystem::path& source, const std::filesystem::p
   SQLite::Database from = open_own_database(source, false);
   // The read transaction determines what the copy sees, however long it takes.
   from.exec("BEGIN");
-  const Position position = load_position(from);
+  const Position position = pages::load_position(from);
   create_database(target);
   SQLite::Database to = open_own_database(target, true);
   to.exec("PRAGMA journal_mode = OFF; PRAGMA synchronous = OFF");

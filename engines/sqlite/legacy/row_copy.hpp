@@ -17,7 +17,7 @@
 
 namespace quorate {
 
-class RowCopy final : public SqliteCopy {
+class RowCopy final : public pages::SqliteCopy {
  public:
   // Precondition: the file has a meta.
   explicit RowCopy(const std::filesystem::path& file);
@@ -25,7 +25,7 @@ class RowCopy final : public SqliteCopy {
 
   ClusterMeta read_meta() override { return meta_; }
   Result<void> write_meta(const ClusterMeta& meta) override;
-  CopyProgress progress() const override { return progress_of(meta_); }
+  pages::CopyProgress progress() const override { return pages::progress_of(meta_); }
   Result<void> apply(std::string_view changes) override;
   Result<void> commit_at(Position position, const MetaChange& change) override;
   void release() noexcept override;
@@ -38,15 +38,15 @@ class RowCopy final : public SqliteCopy {
   void empty_log() override { [[maybe_unused]] const Result<void> emptied = log_.empty(); }
 
   // Leaves out those that have expired.
-  void for_each_outcome(const OutcomeSink& take);
+  void for_each_outcome(const pages::OutcomeSink& take);
 
  private:
   Result<void> begin_writing();
 
   Connection connection_;
   ClusterMeta meta_;
-  WriteAheadLog log_;
-  FileWatch watch_;
+  pages::WriteAheadLog log_;
+  pages::FileWatch watch_;
   // See load_log_base().
   std::uint64_t log_base_;
   ChangeApplier applier_;

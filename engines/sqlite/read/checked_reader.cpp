@@ -18,7 +18,7 @@ Result<Position> CheckedReader::pin() {
     // A page that fails its checksum has another code. So an application has broken the schema on
     // every node, and no copy is to blame.
     const std::lock_guard lock(copy_->mutex);
-    if (copy_->row.sqlite_version == kApplicationsSqlite)
+    if (copy_->row.sqlite_version == pages::kApplicationsSqlite)
       position.error().code = ErrorCode::sql_error;
     return position;
   });
@@ -31,8 +31,8 @@ void CheckedReader::unpin() {
 
 Result<ContentDigest> CheckedReader::content_digest() {
   return guarded([this]() -> Result<ContentDigest> {
-    std::optional<PinnedCopy> briefly;
-    PinnedCopy& copy = pinned_ ? *pinned_ : briefly.emplace(*copy_);
+    std::optional<pages::PinnedCopy> briefly;
+    pages::PinnedCopy& copy = pinned_ ? *pinned_ : briefly.emplace(*copy_);
     copy.for_each_page([](std::string_view) {});
     copy.state().check_pages();
     Result<ContentDigest> content = SqliteReader::content_digest();

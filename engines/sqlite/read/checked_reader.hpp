@@ -12,7 +12,8 @@ namespace quorate {
 class CheckedReader final : public SqliteReader {
  public:
   // Throws SQLite::Exception.
-  CheckedReader(std::shared_ptr<const DatabaseFile> file, std::shared_ptr<CommittedCopy> copy)
+  CheckedReader(std::shared_ptr<const DatabaseFile> file,
+                std::shared_ptr<pages::CommittedCopy> copy)
       : SqliteReader(std::move(file)), copy_(std::move(copy)) {}
 
   Result<QueryResult> query(const Query& query) override;
@@ -22,8 +23,8 @@ class CheckedReader final : public SqliteReader {
   Result<ContentDigest> content_digest() override;
 
  private:
-  const std::shared_ptr<CommittedCopy> copy_;
-  std::optional<PinnedCopy> pinned_;
+  const std::shared_ptr<pages::CommittedCopy> copy_;
+  std::optional<pages::PinnedCopy> pinned_;
 };
 
 }  // namespace quorate

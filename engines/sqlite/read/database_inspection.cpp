@@ -15,9 +15,10 @@ namespace quorate {
 namespace {
 
 // A copy whose state is lost can still be looked at.
-void add_state(const std::filesystem::path& file, const OwnRow& row, InspectedDatabase& found) {
+void add_state(const std::filesystem::path& file, const pages::OwnRow& row,
+               InspectedDatabase& found) {
   [[maybe_unused]] const Result<void> added = guarded([&]() -> Result<void> {
-    StateDatabase state(state_file_of(file), StateDatabase::Access::read);
+    pages::StateDatabase state(pages::state_file_of(file), pages::StateDatabase::Access::read);
     if (state.id() != row.state_id) return {};
     state.load(*found.meta);
     state.add_digests(row.progress.elapsed_us, found.content);
@@ -38,10 +39,10 @@ Result<InspectedDatabase> inspect_database(const std::filesystem::path& file) {
     SQLite::Database database = open_own_database(file, false);
     if (auto sound = check_soundness(database); !sound) return fail(sound);
     InspectedDatabase found{.content = digest_content(database)};
-    const std::optional<std::int64_t> format = find_file_format(database);
-    if (is_later_format(format)) throw_later_format(database, *format);
-    std::optional<OwnRow> row;
-    if (is_format_of_pages(format)) row = load_own_row(database);
+    const std::optional<std::int64_t> format = pages::find_file_format(database);
+    if (pages::is_later_format(format)) pages::throw_later_format(database, *format);
+    std::optional<pages::OwnRow> row;
+    if (pages::is_format_of_pages(format)) row = pages::load_own_row(database);
     if (!format) row = find_plain_row(file);
     found.meta = row ? meta_of(*row) : load_meta(database);
     if (row) add_state(file, *row, found);

@@ -5,7 +5,7 @@
 namespace quorate {
 
 HistoryReader::HistoryReader(const std::filesystem::path& state_file)
-    : state_(state_file, StateDatabase::Access::read),
+    : state_(state_file, pages::StateDatabase::Access::read),
       store_(state_.database()),
       moment_(state_.database().getHandle(), "SELECT applied_index FROM state") {}
 

@@ -17,8 +17,8 @@ class HistoryReader {
   HistoryPage read(const HistoryQuery& query, std::uint64_t applied);
 
  private:
-  StateDatabase state_;
-  HistoryStore store_;
+  pages::StateDatabase state_;
+  pages::HistoryStore store_;
   // While this has a row, all reads see the same moment.
   RawStatement moment_;
 };

@@ -9,7 +9,7 @@
 
 namespace quorate {
 
-PageReader::PageReader(std::shared_ptr<CommittedCopy> copy) : copy_(std::move(copy)) {}
+PageReader::PageReader(std::shared_ptr<pages::CommittedCopy> copy) : copy_(std::move(copy)) {}
 
 Result<QueryResult> PageReader::read(const PageQuery& query) {
   std::unique_lock lock(copy_->mutex);
@@ -18,17 +18,18 @@ Result<QueryResult> PageReader::read(const PageQuery& query) {
                 "The database is in the middle of an entry. Retry shortly.");
   }
   if (!epoch_) {
-    StateDatabase state(state_file_of(copy_->file), StateDatabase::Access::read);
-    HistoryStore store(state.database());
-    epoch_ = stored_epoch(store, copy_->row.cluster_id);
+    pages::StateDatabase state(pages::state_file_of(copy_->file),
+                               pages::StateDatabase::Access::read);
+    pages::HistoryStore store(state.database());
+    epoch_ = pages::stored_epoch(store, copy_->row.cluster_id);
   }
   PageReply reply{.epoch = *epoch_};
   const Chosen chosen = describe(query, reply);
-  const PageLayout layout = copy_->layout;
+  const pages::PageLayout layout = copy_->layout;
   const std::uint64_t index = copy_->row.progress.applied.index;
   if (chosen.empty()) return to_rows(reply, index);
   try {
-    if (!file_) file_.emplace(copy_->file, PageFile::Access::read);
+    if (!file_) file_.emplace(copy_->file, pages::PageFile::Access::read);
     // The first read of a transaction determines what it sees.
     file_->read(1, first_page_);
     lock.unlock();
@@ -42,7 +43,7 @@ Result<QueryResult> PageReader::read(const PageQuery& query) {
 }
 
 PageReader::Chosen PageReader::describe(const PageQuery& query, PageReply& reply) {
-  const Checksums& checksums = copy_->checksums;
+  const pages::Checksums& checksums = copy_->checksums;
   reply.digest = checksums.digest();
   reply.page_bytes = copy_->layout.page_bytes;
   reply.page_count = copy_->layout.pages;
@@ -66,13 +67,14 @@ PageReader::Chosen PageReader::describe(const PageQuery& query, PageReply& reply
   return chosen;
 }
 
-void PageReader::read_chosen(const Chosen& chosen, const PageLayout& layout, PageReply& reply) {
+void PageReader::read_chosen(const Chosen& chosen, const pages::PageLayout& layout,
+                             PageReply& reply) {
   for (const auto& [number, checksum] : chosen) {
     std::string& bytes =
         reply.pages.emplace_back(NumberedPage{.number = number, .bytes = {}}).bytes;
     file_->read(number, bytes);
-    make_common(layout, number, bytes);
-    if (checksum_of(number, bytes) != checksum) throw_damaged_page(number);
+    pages::make_common(layout, number, bytes);
+    if (pages::checksum_of(number, bytes) != checksum) pages::throw_damaged_page(number);
   }
 }
 

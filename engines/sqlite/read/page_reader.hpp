@@ -13,7 +13,7 @@ namespace quorate {
 
 class PageReader {
  public:
-  explicit PageReader(std::shared_ptr<CommittedCopy> copy);
+  explicit PageReader(std::shared_ptr<pages::CommittedCopy> copy);
 
   // Error: node_unavailable, while the copy is in the middle of an entry.
   Result<QueryResult> read(const PageQuery& query);
@@ -23,12 +23,12 @@ class PageReader {
   using Chosen = std::vector<std::pair<PageNumber, std::uint64_t>>;
 
   Chosen describe(const PageQuery& query, PageReply& reply);
-  void read_chosen(const Chosen& chosen, const PageLayout& layout, PageReply& reply);
+  void read_chosen(const Chosen& chosen, const pages::PageLayout& layout, PageReply& reply);
 
-  const std::shared_ptr<CommittedCopy> copy_;
+  const std::shared_ptr<pages::CommittedCopy> copy_;
   // Both are set when first needed. A restore makes another CommittedCopy.
   std::optional<std::uint64_t> epoch_;
-  std::optional<PageFile> file_;
+  std::optional<pages::PageFile> file_;
   std::string first_page_;
 };
 

@@ -33,8 +33,9 @@ Result<void> SqliteCursor::begin() {
   SQLite::Database& database = connection_.database();
   database.exec("BEGIN");
   // This is the transaction's first read, which determines what it sees.
-  head_.index = load_position(database).index;
-  if (!file_->policy.has_own_table) head_.index = CheckedVfs::stamped_index(connection_.handle());
+  head_.index = pages::load_position(database).index;
+  if (!file_->policy.has_own_table)
+    head_.index = pages::CheckedVfs::stamped_index(connection_.handle());
   Result<CompiledStatement> compiled = CompiledStatement::compile(connection_, query_.sql);
   if (!compiled) return fail(compiled);
   if (!compiled->only_reads()) {

@@ -107,7 +107,7 @@ struct SqliteReader::Session {
   Position read_stamp() {
     if (!meta) meta.emplace(connection.handle(), "SELECT 1 FROM main.sqlite_master LIMIT 1");
     meta->run();
-    return {.index = CheckedVfs::stamped_index(connection.handle())};
+    return {.index = pages::CheckedVfs::stamped_index(connection.handle())};
   }
 
   Position read_position() {
@@ -407,7 +407,7 @@ Result<HistoryPage> SqliteReader::read_history(const HistoryQuery& query) {
     const std::uint64_t index = file_->stored_index;
     if (!history_) {
       // A database of release 0.2 has no state yet.
-      const std::filesystem::path state = state_file_of(file_->path);
+      const std::filesystem::path state = pages::state_file_of(file_->path);
       if (!std::filesystem::exists(state)) return HistoryPage{.through = index};
       history_ = std::make_unique<HistoryReader>(state);
     }
@@ -423,7 +423,7 @@ Result<QueryResult> SqliteReader::read_pages(const Query& query) {
   return guarded([&]() -> Result<QueryResult> {
     close_if_restored();
     if (!pages_) {
-      std::shared_ptr<CommittedCopy> copy = file_->committed;
+      std::shared_ptr<pages::CommittedCopy> copy = file_->committed;
       if (!file_->policy.serves_applications || !copy)
         return fail(ErrorCode::not_supported, "This database cannot be mounted.");
       pages_ = std::make_unique<PageReader>(std::move(copy));
@@ -442,7 +442,7 @@ Result<QueryResult> SqliteReader::read_volume(const Query& query) {
     const GuardedRequest request(reading.connection.guard(), file_->limits_of(query));
     const Session::ReadTransaction transaction(reading);
     const std::uint64_t index = reading.position().index;
-    const std::shared_ptr<CommittedCopy> copy = file_->committed;
+    const std::shared_ptr<pages::CommittedCopy> copy = file_->committed;
     if (copy && !reading.volume_reader)
       reading.volume_reader.emplace(reading.connection.database(), *copy);
     // The rows from before a restore must not go out with the epoch after it.

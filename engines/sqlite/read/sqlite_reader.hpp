@@ -17,9 +17,11 @@
 
 namespace quorate {
 
+namespace pages {
 class CheckedVfs;
-class IdlePasts;
 struct CommittedCopy;
+}  // namespace pages
+class IdlePasts;
 
 // The database file, as shared by the engine and its readers.
 struct DatabaseFile {
@@ -27,7 +29,7 @@ struct DatabaseFile {
   DatabasePolicy policy = kMainPolicy;
   RecentTerms terms;
   // Readers open the file through this.
-  std::shared_ptr<CheckedVfs> vfs;
+  std::shared_ptr<pages::CheckedVfs> vfs;
   // Never null.
   std::shared_ptr<DatabaseActivity> activity;
   // Counts restores. After each one, `path` refers to another file.
@@ -42,7 +44,7 @@ struct DatabaseFile {
   mutable std::weak_ptr<IdlePasts> pasts;
   mutable std::mutex pasts_mutex;
   // Null unless the database has the format `pages`.
-  std::atomic<std::shared_ptr<CommittedCopy>> committed;
+  std::atomic<std::shared_ptr<pages::CommittedCopy>> committed;
 
   // Call this once the writer has opened the file.
   void note_inode();

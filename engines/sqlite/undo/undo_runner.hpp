@@ -19,7 +19,7 @@ class NetChanges;
 struct UndoContext {
   Connection& connection;
   BatchHistory& batch;
-  HistoryStore& stored;
+  pages::HistoryStore& stored;
   const SharedValue<Rights>& rights;
   // What the transaction has staged so far; null if nothing.
   std::shared_ptr<NetChanges>& staged;

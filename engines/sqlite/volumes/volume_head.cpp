@@ -6,8 +6,8 @@
 
 namespace quorate::volume {
 
-VolumeNotes read_volume_notes(HistoryStore& store, const std::string& cluster_id) {
-  return {.epoch = stored_epoch(store, cluster_id), .owner = stored_owner(store)};
+VolumeNotes read_volume_notes(pages::HistoryStore& store, const std::string& cluster_id) {
+  return {.epoch = pages::stored_epoch(store, cluster_id), .owner = pages::stored_owner(store)};
 }
 
 VolumeHead read_volume_head(VolumeTables& tables, const VolumeNotes& notes) {

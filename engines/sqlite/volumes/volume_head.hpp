@@ -22,7 +22,7 @@ struct VolumeHead {
   std::uint64_t last_commit = 0;
 };
 
-VolumeNotes read_volume_notes(HistoryStore& store, const std::string& cluster_id);
+VolumeNotes read_volume_notes(pages::HistoryStore& store, const std::string& cluster_id);
 VolumeHead read_volume_head(VolumeTables& tables, const VolumeNotes& notes);
 void write_volume_head(VolumeTables& tables, const VolumeHead& head);
 

@@ -194,10 +194,11 @@ class VolumeReplyBuilder {
 
 }  // namespace
 
-VolumeReader::VolumeReader(SQLite::Database& database, CommittedCopy& copy) : tables_(database) {
+VolumeReader::VolumeReader(SQLite::Database& database, pages::CommittedCopy& copy)
+    : tables_(database) {
   const std::lock_guard lock(copy.mutex);
-  StateDatabase state(state_file_of(copy.file), StateDatabase::Access::read);
-  HistoryStore store(state.database());
+  pages::StateDatabase state(pages::state_file_of(copy.file), pages::StateDatabase::Access::read);
+  pages::HistoryStore store(state.database());
   notes_ = read_volume_notes(store, copy.row.cluster_id);
 }
 

@@ -12,7 +12,7 @@ namespace quorate::volume {
 class VolumeReader {
  public:
   // The database must outlive it, and be the copy's. A restore needs a new reader.
-  VolumeReader(SQLite::Database& database, CommittedCopy& copy);
+  VolumeReader(SQLite::Database& database, pages::CommittedCopy& copy);
   // For a file outside a node. Its replies have no epoch and no owner.
   explicit VolumeReader(SQLite::Database& database) : tables_(database) {}
 

@@ -21,7 +21,7 @@ class VolumeWriter {
   using RunPragma = std::function<void(const std::string& sql)>;
 
   // All must outlive it.
-  VolumeWriter(SQLite::Database& database, PageCopy& copy, BatchHistory& history,
+  VolumeWriter(SQLite::Database& database, pages::PageCopy& copy, BatchHistory& history,
                RunPragma run_pragma)
       : database_(database), copy_(copy), history_(history), run_pragma_(std::move(run_pragma)) {}
 
@@ -40,7 +40,7 @@ class VolumeWriter {
   bool give_back_space(const VolumeStep& step);
 
   SQLite::Database& database_;
-  PageCopy& copy_;
+  pages::PageCopy& copy_;
   BatchHistory& history_;
   const RunPragma run_pragma_;
   ReplayCache replays_;

@@ -19,7 +19,7 @@ struct CommandContext {
   Connection& connection;
   BatchHistory& batch;
   // Has the entries that this node has applied.
-  HistoryStore& stored;
+  pages::HistoryStore& stored;
   const SharedValue<Rights>& rights;
   ResultBudget& budget;
   // Lasts from one step of a transaction to the next. Null when a transaction begins.

@@ -25,7 +25,7 @@ std::uint64_t status_of(sqlite3* database, int counter, bool resets = false) {
 
 }  // namespace
 
-DraftSession::DraftSession(Draft& draft, PageCopy& copy, BatchHistory& history,
+DraftSession::DraftSession(pages::Draft& draft, pages::PageCopy& copy, BatchHistory& history,
                            DatabaseActivity& activity)
     : draft_(draft),
       history_(history),
@@ -66,7 +66,7 @@ bool DraftSession::roll_back() noexcept {
 PageNumber DraftSession::find_own_page() {
   if (!draft_.layout().policy().has_own_table) return 0;
   const Result<PageNumber> page =
-      guarded([this]() -> Result<PageNumber> { return quorate::find_own_page(database()); });
+      guarded([this]() -> Result<PageNumber> { return pages::find_own_page(database()); });
   if (failure()) throw ThrownError(*failure());
   throw_if_failed(page);
   if (*page == 0)

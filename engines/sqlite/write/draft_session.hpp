@@ -18,7 +18,8 @@ class DraftSession {
  public:
   // Precondition: no batch is open in the draft, which must outlive the session, like the
   // other three.
-  DraftSession(Draft& draft, PageCopy& copy, BatchHistory& history, DatabaseActivity& activity);
+  DraftSession(pages::Draft& draft, pages::PageCopy& copy, BatchHistory& history,
+               DatabaseActivity& activity);
 
   SQLite::Database& database() { return connection_->database(); }
   TransactionRunner& runner() { return *runner_; }
@@ -45,9 +46,9 @@ class DraftSession {
   void overwrite_deleted(bool overwrites);
   void set_most_pages(std::int64_t pages);
 
-  Draft& draft_;
+  pages::Draft& draft_;
   BatchHistory& history_;
-  DraftVfs vfs_;
+  pages::DraftVfs vfs_;
   // These are set by the constructor, which has to tell failures of the VFS from others.
   std::optional<Connection> connection_;
   std::optional<TransactionRunner> runner_;

@@ -15,7 +15,7 @@ namespace quorate {
 
 class KeptResults {
  public:
-  explicit KeptResults(PageCopy& copy) : copy_(copy) {}
+  explicit KeptResults(pages::PageCopy& copy) : copy_(copy) {}
 
   // Precondition, if there is a limit: the copy has all earlier batches that are committed.
   void begin_batch();
@@ -24,7 +24,7 @@ class KeptResults {
                      const PrepareLimits& limits);
 
  private:
-  PageCopy& copy_;
+  pages::PageCopy& copy_;
   // What the copy had when it was last measured, which reads all keys.
   std::uint64_t measured_bytes_ = 0;
   std::optional<Deadline> measured_at_;

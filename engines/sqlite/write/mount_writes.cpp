@@ -29,11 +29,11 @@ std::unexpected<Error> only_for_volume_owner() {
 
 }  // namespace
 
-MountWrites::MountWrites(PageCopy& copy, Draft& draft, BatchHistory& history)
+MountWrites::MountWrites(pages::PageCopy& copy, pages::Draft& draft, BatchHistory& history)
     : draft_(draft), history_(history) {
   if (!copy.layout().policy().serves_applications) return;
-  epoch_ = stored_epoch(copy.history().store(), copy.row().cluster_id);
-  owner_ = stored_owner(copy.history().store());
+  epoch_ = pages::stored_epoch(copy.history().store(), copy.row().cluster_id);
+  owner_ = pages::stored_owner(copy.history().store());
   may_be_volume_ = true;
 }
 
@@ -144,7 +144,7 @@ Result<void> MountWrites::change_owner(Open& open, const PageStepHead& head,
   return {};
 }
 
-std::optional<std::uint32_t> MountWrites::seal(BatchSummary& summary) {
+std::optional<std::uint32_t> MountWrites::seal(pages::BatchSummary& summary) {
   if (!open_) return std::nullopt;
   const bool marks = open_->marks;
   if (!open_->user.empty()) summary.writers.insert(open_->user);
@@ -153,7 +153,7 @@ std::optional<std::uint32_t> MountWrites::seal(BatchSummary& summary) {
         "mount " + (owner_.mount == 0 ? database_id_text(open_->mount) : "on " + owner_.host));
   if (open_->new_owner) owner_ = std::move(*open_->new_owner);
   open_.reset();
-  return marks ? kApplicationsSqlite : draft_.sqlite_version();
+  return marks ? pages::kApplicationsSqlite : draft_.sqlite_version();
 }
 
 }  // namespace quorate

@@ -15,7 +15,7 @@ namespace quorate {
 class MountWrites {
  public:
   // All must outlive it. Precondition: the draft has no batches.
-  MountWrites(PageCopy& copy, Draft& draft, BatchHistory& history);
+  MountWrites(pages::PageCopy& copy, pages::Draft& draft, BatchHistory& history);
 
   // Runs a step in the open batch, which must have nothing but earlier parts of the same commit.
   // After a failure, that must be discarded.
@@ -23,7 +23,7 @@ class MountWrites {
   void discard() { open_.reset(); }
   // If the open batch has such steps, ends it and returns the SQLite version to seal it with. Adds
   // the writer to the summary.
-  std::optional<std::uint32_t> seal(BatchSummary& summary);
+  std::optional<std::uint32_t> seal(pages::BatchSummary& summary);
 
   // Error: database_owned or database_is_volume, unless the transaction may run although it is not
   // a mount's.
@@ -45,7 +45,7 @@ class MountWrites {
   Result<void> check_no_history() const;
   bool is_volume();
 
-  Draft& draft_;
+  pages::Draft& draft_;
   BatchHistory& history_;
   std::uint64_t epoch_ = 0;
   // As of the last sealed batch. It has no meaning in a volume.

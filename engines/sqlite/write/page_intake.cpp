@@ -18,7 +18,7 @@ std::unexpected<Error> malformed_pages(const std::string& why) {
 }  // namespace
 
 Result<void> PageIntake::add(const std::vector<NumberedPage>& pages, const PrepareLimits& limits) {
-  const PageLayout& layout = draft_.layout();
+  const pages::PageLayout& layout = draft_.layout();
   // Only this page is copied, because its header is rewritten.
   std::string first_page;
   for (const NumberedPage& page : pages) {
@@ -38,7 +38,7 @@ Result<void> PageIntake::add(const std::vector<NumberedPage>& pages, const Prepa
       return malformed_pages(named() + " is reserved for locks");
     last_page_ = page.number;
     if (page.number > layout.pages) ++new_pages_;
-    digest_ += checksum_of(page.number, bytes) - draft_.sealed_checksum(page.number);
+    digest_ += pages::checksum_of(page.number, bytes) - draft_.sealed_checksum(page.number);
     draft_.write(page.number, bytes);
   }
   if (draft_.open_pages() * layout.page_bytes <= limits.write_bytes) return {};
@@ -50,8 +50,8 @@ Result<void> PageIntake::take_first_page(std::string& bytes, const PrepareLimits
   // The magic text, the page size, the journal mode, the reserved bytes and the payload fractions.
   constexpr std::size_t kFixedBytes = 24;
   constexpr std::size_t kEncodingField = 56;
-  const PageLayout& layout = draft_.layout();
-  make_common(layout, 1, bytes);
+  const pages::PageLayout& layout = draft_.layout();
+  pages::make_common(layout, 1, bytes);
   std::string former;
   draft_.read(1, former);
   if (bytes.compare(0, kFixedBytes, former, 0, kFixedBytes) != 0)
@@ -84,7 +84,7 @@ Result<void> PageIntake::finish(std::uint64_t digest_after) {
 // Nodes must be able to open the database, and to tell their own tables from the application's.
 Result<void> PageIntake::check_schema() {
   const std::filesystem::path& file = draft_.copy().committed()->file;
-  const DraftVfs vfs(draft_, file);
+  const pages::DraftVfs vfs(draft_, file);
   const Result<std::string> reserved = guarded([&]() -> Result<std::string> {
     Connection connection(file, Connection::Access::draft, vfs.name());
     return connection.database()

@@ -17,7 +17,7 @@ namespace quorate {
 class PageIntake {
  public:
   // The draft must outlive the intake, and have no pages in its open batch.
-  explicit PageIntake(Draft& draft)
+  explicit PageIntake(pages::Draft& draft)
       : draft_(draft), digest_(draft.digest()), page_count_(draft.layout().pages) {}
 
   // Errors: malformed_request, disk_full.
@@ -29,7 +29,7 @@ class PageIntake {
   Result<void> take_first_page(std::string& bytes, const PrepareLimits& limits);
   Result<void> check_schema();
 
-  Draft& draft_;
+  pages::Draft& draft_;
   // With the pages so far.
   std::uint64_t digest_;
   PageNumber page_count_;

@@ -23,7 +23,7 @@ void append_definition(std::string& all, std::string_view sql) {
   all += sql.substr(0, kMaxDefinitionBytes);
 }
 
-void add_rows(BatchSummary::Rows& rows, const BatchSummary::Rows& more) {
+void add_rows(pages::BatchSummary::Rows& rows, const pages::BatchSummary::Rows& more) {
   rows.inserted += more.inserted;
   rows.changed += more.changed;
   rows.deleted += more.deleted;
@@ -31,7 +31,7 @@ void add_rows(BatchSummary::Rows& rows, const BatchSummary::Rows& more) {
 
 }  // namespace
 
-void add_to(BatchSummary& summary, const BatchSummary& later) {
+void add_to(pages::BatchSummary& summary, const pages::BatchSummary& later) {
   append_definition(summary.definitions, later.definitions);
   summary.writers.insert(later.writers.begin(), later.writers.end());
   for (const auto& [table, rows] : later.tables) add_rows(summary.tables[table], rows);
@@ -134,7 +134,7 @@ void RowWatch::go_back_to(const Mark& mark) {
   savepoints_.resize(std::min(savepoints_.size(), mark.savepoints));
   definitions_.resize(std::min(definitions_.size(), mark.definition_bytes));
   for (std::size_t i = 0; i < written_.size(); ++i)
-    written_[i]->second.rows = i < mark.rows.size() ? mark.rows[i] : BatchSummary::Rows();
+    written_[i]->second.rows = i < mark.rows.size() ? mark.rows[i] : pages::BatchSummary::Rows();
 }
 
 void RowWatch::keep_transaction(const std::string& user) {
@@ -143,7 +143,7 @@ void RowWatch::keep_transaction(const std::string& user) {
   for (const auto& table : written_) add_rows(summary_.tables[table->first], table->second.rows);
 }
 
-BatchSummary RowWatch::take_summary() {
+pages::BatchSummary RowWatch::take_summary() {
   begin_transaction();
   tables_.clear();
   return std::exchange(summary_, {});

@@ -30,7 +30,7 @@ class RowWatch {
     std::size_t savepoints = 0;
     std::size_t definition_bytes = 0;
     // Of each table that had been written.
-    std::vector<BatchSummary::Rows> rows = {};
+    std::vector<pages::BatchSummary::Rows> rows = {};
   };
 
   // Takes the connection's pre-update hook. Must be created before any writing statement is
@@ -55,12 +55,12 @@ class RowWatch {
   // Adds the transaction to the summary.
   void keep_transaction(const std::string& user);
   // Returns the summary, and begins a new one.
-  BatchSummary take_summary();
+  pages::BatchSummary take_summary();
 
  private:
   struct Table {
     // Of the current transaction.
-    BatchSummary::Rows rows;
+    pages::BatchSummary::Rows rows;
     bool is_written = false;
     // The last statement that has deleted a row, and how deep within triggers it was then.
     std::uint64_t deleted_in = 0;
@@ -83,10 +83,10 @@ class RowWatch {
   std::vector<std::pair<std::string, Mark>> savepoints_;
   std::uint64_t statement_ = 0;
   bool has_suspects_ = false;
-  BatchSummary summary_;
+  pages::BatchSummary summary_;
 };
 
 // Adds what a later batch has done.
-void add_to(BatchSummary& summary, const BatchSummary& later);
+void add_to(pages::BatchSummary& summary, const pages::BatchSummary& later);
 
 }  // namespace quorate

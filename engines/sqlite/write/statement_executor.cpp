@@ -24,8 +24,8 @@ bool creates_virtual_table(std::string_view sql) {
 
 }  // namespace
 
-StatementExecutor::StatementExecutor(Connection& connection, PageCopy& copy, RowRecorder& recorder,
-                                     RowWatch& rows, SessionState& session)
+StatementExecutor::StatementExecutor(Connection& connection, pages::PageCopy& copy,
+                                     RowRecorder& recorder, RowWatch& rows, SessionState& session)
     : connection_(connection),
       copy_(copy),
       recorder_(recorder),

@@ -26,8 +26,8 @@ namespace quorate {
 class StatementExecutor {
  public:
   // All must outlive it. Call look_for_virtual_tables() once the connection has its functions.
-  StatementExecutor(Connection& connection, PageCopy& copy, RowRecorder& recorder, RowWatch& rows,
-                    SessionState& session);
+  StatementExecutor(Connection& connection, pages::PageCopy& copy, RowRecorder& recorder,
+                    RowWatch& rows, SessionState& session);
 
   void begin_transaction();
   // After a failure, the caller must roll back: the statement may have done a part of its work.
@@ -74,7 +74,7 @@ class StatementExecutor {
   Result<void> after_definition(const Statement& statement);
 
   Connection& connection_;
-  PageCopy& copy_;
+  pages::PageCopy& copy_;
   RowRecorder& recorder_;
   RowWatch& rows_;
   SessionState& session_;

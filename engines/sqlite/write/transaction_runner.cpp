@@ -40,7 +40,8 @@ std::chrono::microseconds processor_time() {
 
 }  // namespace
 
-TransactionRunner::TransactionRunner(Connection& connection, PageCopy& copy, BatchHistory& history)
+TransactionRunner::TransactionRunner(Connection& connection, pages::PageCopy& copy,
+                                     BatchHistory& history)
     : connection_(connection),
       recorder_(connection.database(), history),
       rows_(connection.database(), recorder_),

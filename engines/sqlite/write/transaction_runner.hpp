@@ -18,7 +18,7 @@ namespace quorate {
 class TransactionRunner {
  public:
   // Throws SQLite::Exception.
-  TransactionRunner(Connection& connection, PageCopy& copy, BatchHistory& history);
+  TransactionRunner(Connection& connection, pages::PageCopy& copy, BatchHistory& history);
 
   // `place` is the index of the transaction in the batch that `limits` apply to. If a transaction
   // with `in_savepoint` fails, it leaves no trace, unless SQLite has ended the whole write
@@ -42,7 +42,7 @@ class TransactionRunner {
   // Must be called when a batch begins.
   void begin_batch();
   // Of the transactions that have succeeded since then.
-  BatchSummary take_summary() { return rows_.take_summary(); }
+  pages::BatchSummary take_summary() { return rows_.take_summary(); }
 
   // Whether the batch has done something that no rollback undoes. See SessionState.
   bool has_committed() const { return has_committed_; }

@@ -72,7 +72,7 @@ void Writer::begin(const PrepareLimits& limits) {
     begin_session(limits);
   } catch (const SQLite::Exception& exception) {
     // The pages match their checksums, so no node has a better copy. Only a mount can mend them.
-    if (draft_.sqlite_version() != kApplicationsSqlite ||
+    if (draft_.sqlite_version() != pages::kApplicationsSqlite ||
         to_error(exception).code != ErrorCode::corrupt || (session_ && session_->failure()))
       throw;
     session_.reset();
@@ -88,7 +88,7 @@ void Writer::begin_session(const PrepareLimits& limits) {
       draft_.layout().policy().may_have_size_limit && limits.write_bytes >= kAmpleWriteBytes;
   if (limits.growth_bytes == 0 && !is_at_size_limit) session_->save_space();
   session_->begin();
-  if (draft_.sqlite_version() == kApplicationsSqlite) {
+  if (draft_.sqlite_version() == pages::kApplicationsSqlite) {
     session_->runner().keep_application_indexes();
   } else if (draft_.sqlite_version() != SQLITE_VERSION_NUMBER) {
     session_->limit_growth(kAnyGrowth);
@@ -246,7 +246,7 @@ Result<bool> Writer::shelve() {
   const std::uint32_t version = draft_.sqlite_version();
   // The next transaction would discard that history, or rebuild indexes once more.
   if (!session_ || !history_.is_empty() ||
-      (version != SQLITE_VERSION_NUMBER && version != kApplicationsSqlite))
+      (version != SQLITE_VERSION_NUMBER && version != pages::kApplicationsSqlite))
     return false;
   return attempt([this]() -> Result<bool> {
     if (auto committed = commit_to_shelf(); !committed) return fail(committed);
@@ -257,7 +257,8 @@ Result<bool> Writer::shelve() {
 // The history of a transaction that is still open belongs to a later batch.
 ChangesPart Writer::take(std::size_t max_bytes) {
   std::string history = has_open_turn_ ? std::string() : history_.take(max_bytes);
-  if (history.empty() && copy_.needs_tick()) append_item(history, HistoryItem::tick, {});
+  if (history.empty() && copy_.needs_tick())
+    pages::append_item(history, pages::HistoryItem::tick, {});
   return draft_.take(max_bytes, history, history_.has_more());
 }
 
@@ -274,11 +275,11 @@ Result<ChangesPart> Writer::changes(std::size_t max_bytes) {
     } else if (auto committed = seals_open ? commit_to_shelf() : Result<void>(); !committed) {
       return fail(committed);
     }
-    const bool is_applications = draft_.sqlite_version() == kApplicationsSqlite;
+    const bool is_applications = draft_.sqlite_version() == pages::kApplicationsSqlite;
     Shelf shelf = std::exchange(shelf_, {});
     draft_.begin_sealing(
         shelf.own_page,
-        of_mount.value_or(is_applications ? kApplicationsSqlite : SQLITE_VERSION_NUMBER),
+        of_mount.value_or(is_applications ? pages::kApplicationsSqlite : SQLITE_VERSION_NUMBER),
         std::move(shelf.summary));
     return take(max_bytes);
   });

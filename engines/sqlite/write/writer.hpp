@@ -17,14 +17,14 @@ namespace quorate {
 class Writer {
  public:
   // Both must outlive the writer.
-  Writer(PageCopy& copy, DatabaseActivity& activity)
+  Writer(pages::PageCopy& copy, DatabaseActivity& activity)
       : copy_(copy),
         activity_(activity),
         draft_(copy, activity.vacuum),
         history_(copy.committed()->file, copy.history().settings()),
         mounts_(copy, draft_, history_) {}
 
-  Draft& draft() { return draft_; }
+  pages::Draft& draft() { return draft_; }
 
   Result<BatchOutcome> prepare(const Batch& batch, const PrepareLimits& limits);
   Result<BatchOutcome> prepare_step(const Transaction& step, const PrepareLimits& limits);
@@ -48,7 +48,7 @@ class Writer {
     std::size_t transactions = 0;
     // See Draft::begin_sealing().
     PageNumber own_page = 0;
-    BatchSummary summary = {};
+    pages::BatchSummary summary = {};
   };
 
   // Runs work in the draft. If it fails, the open batch is discarded.
@@ -69,9 +69,9 @@ class Writer {
   Result<bool> run_pass(std::span<const Transaction> batch, const PrepareLimits& limits,
                         Settled& settled, BatchOutcome& outcome, bool in_savepoints);
 
-  PageCopy& copy_;
+  pages::PageCopy& copy_;
   DatabaseActivity& activity_;
-  Draft draft_;
+  pages::Draft draft_;
   BatchHistory history_;
   MountWrites mounts_;
   // Opened when needed, and closed when what it has cached may be wrong.

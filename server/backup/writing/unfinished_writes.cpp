@@ -35,8 +35,8 @@ Result<void> UnfinishedWrites::take(const Entry& entry, std::int64_t now_ms) {
     const auto batch = decode_batch(*entry.payload);
     if (!batch) return fail(batch);
     take_part(batches_, entry, batch->part == 0, batch->is_last, now_ms);
-    if (!batch->is_last || !are_page_changes(batch->changes)) return {};
-    const Result<BatchSummary> summary = summary_in(batch->changes);
+    if (!batch->is_last || !pages::are_page_changes(batch->changes)) return {};
+    const Result<pages::BatchSummary> summary = pages::summary_in(batch->changes);
     if (!summary || summary->follows_repair) losses_[entry.database] = entry.index;
     return {};
   }

@@ -200,7 +200,7 @@ TEST_CASE("groups: one that lacks a batch changes nothing") {
 }
 
 TEST_CASE("groups: a mount can follow from a digest within one") {
-  RecentPages recent;
+  pages::RecentPages recent;
   recent.add(10, 11, {2});
   recent.add(11, 13, {3, 4}, std::vector<std::uint64_t>{12, 13});
   CHECK(recent.between(12, 13) == std::vector<PageNumber>{3, 4});
@@ -226,7 +226,7 @@ TEST_CASE("the mark of a repaired copy survives a restart and a snapshot, and is
       for (const bool is_first : {true, false}) {
         expect_value(engine->prepare(batch({"INSERT INTO t VALUES (2)"}), {}));
         const std::string changes = expect_value(engine->changes(1'000'000)).bytes;
-        CHECK(expect_value(summary_in(changes)).follows_repair == is_first);
+        CHECK(expect_value(pages::summary_in(changes)).follows_repair == is_first);
       }
     }
   }

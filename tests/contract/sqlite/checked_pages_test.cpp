@@ -8,9 +8,9 @@ namespace quorate::testing {
 namespace {
 
 TEST_CASE("sqlite: a ledger accepts a page as it has been since the transaction began") {
-  PageLedger ledger;
-  PageLedger::Reader early(ledger);
-  PageLedger::Reader late(ledger);
+  pages::PageLedger ledger;
+  pages::PageLedger::Reader early(ledger);
+  pages::PageLedger::Reader late(ledger);
   const auto commit = [&ledger](PageNumber page, std::uint64_t checksum) {
     ledger.expect(page, checksum);
     ledger.settle();
@@ -37,15 +37,15 @@ TEST_CASE("sqlite: a ledger accepts a page as it has been since the transaction 
 
 TEST_CASE("sqlite: a stamp finds any flipped bit, and another page's content") {
   std::string page(512, 'x');
-  stamp_page(7, page);
-  REQUIRE(check_stamp(7, page));
-  CHECK_FALSE(check_stamp(8, page));
-  for (std::size_t at = 0; at < page.size() - kStampBytes / 2; ++at) {
+  pages::stamp_page(7, page);
+  REQUIRE(pages::check_stamp(7, page));
+  CHECK_FALSE(pages::check_stamp(8, page));
+  for (std::size_t at = 0; at < page.size() - pages::kStampBytes / 2; ++at) {
     std::string flipped = page;
     flipped[at] = static_cast<char>(flipped[at] ^ (1 << at % 8));
-    REQUIRE_FALSE(check_stamp(7, flipped));
+    REQUIRE_FALSE(pages::check_stamp(7, flipped));
     if (at % 50 != 0) continue;
-    mend_flipped_bit(7, flipped);
+    pages::mend_flipped_bit(7, flipped);
     CHECK(flipped == page);
   }
 }

@@ -280,7 +280,7 @@ TEST_CASE("sqlite: a long reader neither blocks the writer nor stops checkpoints
   reader->unpin();
   for (int i = 0; i < 6; ++i) write();
   // If copying is slow, the log reaches its limit again. A write also clears the former value.
-  CHECK(log_bytes() < most_log_bytes(WriteAheadLog::kLeastLimitPages, 16'000'000));
+  CHECK(log_bytes() < most_log_bytes(pages::WriteAheadLog::kLeastLimitPages, 16'000'000));
 }
 
 TEST_CASE(
@@ -293,7 +293,7 @@ TEST_CASE(
         statement("REPLACE INTO t (rowid, a) VALUES (1, randomblob(9000000))");
     engine.apply(Batch{transaction({replace})});
     REQUIRE(fs::file_size(engine.file().string() + "-wal") <
-            most_log_bytes(WriteAheadLog::kLeastLimitPages, 18'000'000));
+            most_log_bytes(pages::WriteAheadLog::kLeastLimitPages, 18'000'000));
   }
 }
 
@@ -317,7 +317,7 @@ TEST_CASE("sqlite: the write-ahead log is copied beside the writer, and started 
   }
   for (int i = 0; i < 300; ++i) write();
   CHECK(fs::file_size(engine.file().string() + "-wal") <
-        most_log_bytes(WriteAheadLog::kMostLimitPages, 500'000));
+        most_log_bytes(pages::WriteAheadLog::kMostLimitPages, 500'000));
   CHECK(fs::file_size(engine.file()) > 80'000'000);
   CHECK(engine.value("SELECT count(*) FROM t") == integer(rows));
   engine.reopen();
@@ -334,8 +334,8 @@ TEST_CASE("sqlite: a large database has a longer write-ahead log, which has a li
     engine.apply({"INSERT INTO t VALUES (zeroblob(500000))"});
     longest = std::max(longest, fs::file_size(engine.file().string() + "-wal"));
   }
-  CHECK(longest > WriteAheadLog::kLeastLimitPages * 4'120UL);
-  CHECK(longest < most_log_bytes(WriteAheadLog::kMostLimitPages, 500'000));
+  CHECK(longest > pages::WriteAheadLog::kLeastLimitPages * 4'120UL);
+  CHECK(longest < most_log_bytes(pages::WriteAheadLog::kMostLimitPages, 500'000));
 }
 
 TEST_CASE("sqlite: what is no database is not opened") {

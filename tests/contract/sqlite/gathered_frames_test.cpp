@@ -42,7 +42,7 @@ class GatheringDatabase {
     for (const char* name : {"pwrite", "pwrite64"}) vfs->xSetSystemCall(vfs, name, counted);
     frame_writes = 0;
     failing_frame_write = failing_write;
-    const GatheredFrames together(database_.getHandle(), buffer_);
+    const pages::GatheredFrames together(database_.getHandle(), buffer_);
     const int code = database_.tryExec("COMMIT");
     for (const char* name : {"pwrite", "pwrite64"}) vfs->xSetSystemCall(vfs, name, nullptr);
     return code;
@@ -167,8 +167,8 @@ class ShuffledWal {
 
 TEST_CASE("sqlite: frames are gathered and stamped whatever the order of their writes") {
   const TemporaryDirectory directory;
-  expect_ok(StateDatabase::create(directory.path() / "state", 1));
-  StateDatabase state(directory.path() / "state", StateDatabase::Access::write);
+  expect_ok(pages::StateDatabase::create(directory.path() / "state", 1));
+  pages::StateDatabase state(directory.path() / "state", pages::StateDatabase::Access::write);
   SQLite::Database& database = state.database();
   database.exec("CREATE TABLE t (id INTEGER PRIMARY KEY, a)");
   const std::string content = "SELECT group_concat(id || a) FROM t";
@@ -182,7 +182,7 @@ TEST_CASE("sqlite: frames are gathered and stamped whatever the order of their w
     }
     const std::string expected = database.execAndGet(content).getString();
     {
-      const GatheredFrames together(database.getHandle(), buffer);
+      const pages::GatheredFrames together(database.getHandle(), buffer);
       const ShuffledWal shuffled(database, seed);
       database.exec("COMMIT");
       together.check_written();
@@ -191,7 +191,7 @@ TEST_CASE("sqlite: frames are gathered and stamped whatever the order of their w
     for (const char* name : {"state", "state-wal"})
       std::filesystem::copy(directory.path() / name, crashed.path() / name);
     for (const TemporaryDirectory* each : {&directory, &crashed}) {
-      StateDatabase reader(each->path() / "state", StateDatabase::Access::read);
+      pages::StateDatabase reader(each->path() / "state", pages::StateDatabase::Access::read);
       reader.check_pages();
       REQUIRE(reader.database().execAndGet(content).getString() == expected);
     }
@@ -200,8 +200,8 @@ TEST_CASE("sqlite: frames are gathered and stamped whatever the order of their w
 
 TEST_CASE("sqlite: storing outcomes compiles no statement again") {
   const TemporaryDirectory directory;
-  expect_ok(StateDatabase::create(directory.path() / "state", 1));
-  StateDatabase state(directory.path() / "state", StateDatabase::Access::write);
+  expect_ok(pages::StateDatabase::create(directory.path() / "state", 1));
+  pages::StateDatabase state(directory.path() / "state", pages::StateDatabase::Access::write);
   const auto compilations_after = [&](std::uint64_t index) {
     MetaChange change;
     change.outcomes.push_back({.key = std::to_string(index), .keep_us = 1});

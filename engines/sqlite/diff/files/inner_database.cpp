@@ -38,10 +38,11 @@ InnerDatabase::InnerDatabase(VolumeImage& image, const PathEnd& name)
     return;
   }
   const std::string header = image.read(file_, 0, format::kHeaderBytes);
-  if (!has_sqlite_magic(header) || !format::is_page_size(layout_of(header, 0).page_bytes)) return;
+  if (!has_sqlite_magic(header) || !format::is_page_size(pages::layout_of(header, 0).page_bytes))
+    return;
   side_file_ = image.find({name.directory, name.name + "-wal"});
   wal_ = WalScan::begin(image, side_file_);
-  page_bytes_ = wal_ ? wal_->page_bytes() : layout_of(header, 0).page_bytes;
+  page_bytes_ = wal_ ? wal_->page_bytes() : pages::layout_of(header, 0).page_bytes;
 }
 
 std::optional<std::uint32_t> InnerDatabase::bare_change_counter() const {

@@ -7,7 +7,7 @@
 #include "engines/sqlite/connection/sqlite_setup.hpp"
 #include "engines/sqlite/pages/checks/page_checker.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 namespace {
 
 constexpr int kWriteLock = 0;
@@ -185,4 +185,4 @@ int CheckedVfs::open(sqlite3_vfs* vfs, const char* name, sqlite3_file* file, int
   });
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

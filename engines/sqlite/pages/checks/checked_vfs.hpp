@@ -13,7 +13,7 @@
 
 #include "engines/sqlite/pages/checks/page_ledger.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 class CheckedVfs {
  public:
@@ -53,4 +53,4 @@ class CheckedVfs {
   sqlite3_vfs vfs_;
 };
 
-}  // namespace quorate
+}  // namespace quorate::pages

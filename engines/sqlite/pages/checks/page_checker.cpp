@@ -8,7 +8,7 @@
 #include "engines/sqlite/pages/layout/header_stamp.hpp"
 #include "engines/sqlite/pages/layout/page_stamp.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 namespace {
 
 constexpr std::size_t kSmallestPageBytes = 512;
@@ -140,4 +140,4 @@ int PageChecker::stamp_if_last(sqlite3_file* wal, std::span<char> bytes, ByteRan
                                static_cast<sqlite3_int64>(of_stamp.begin));
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

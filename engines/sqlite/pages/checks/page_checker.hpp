@@ -14,7 +14,7 @@
 #include "engines/sqlite/format/wal_layout.hpp"
 #include "engines/sqlite/pages/checks/checked_vfs.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 class PageChecker {
  public:
@@ -63,4 +63,4 @@ class PageChecker {
   std::string first_page_;
 };
 
-}  // namespace quorate
+}  // namespace quorate::pages

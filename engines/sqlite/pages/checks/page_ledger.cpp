@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <bit>
 
-namespace quorate {
+namespace quorate::pages {
 namespace {
 
 // The readers are asked what they still need once in so many changes.
@@ -102,4 +102,4 @@ void PageLedger::drop_seen_changes() {
   drop_at_ = changes_.size() + kChangesBetweenDrops;
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

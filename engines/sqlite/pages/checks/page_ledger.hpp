@@ -16,7 +16,7 @@
 
 #include "engines/sqlite/pages/layout/checksums.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 class PageLedger {
  public:
@@ -89,4 +89,4 @@ class PageLedger {
   std::vector<const Reader*> readers_;
 };
 
-}  // namespace quorate
+}  // namespace quorate::pages

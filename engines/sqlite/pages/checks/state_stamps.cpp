@@ -11,7 +11,7 @@
 #include "engines/sqlite/pages/checks/checked_vfs.hpp"
 #include "engines/sqlite/pages/layout/page_stamp.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 namespace {
 
 // Every transaction of an earlier release updates the table `state`.
@@ -113,4 +113,4 @@ void mend_stamped_file(const std::filesystem::path& file) {
   }
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

@@ -11,7 +11,7 @@
 #include <functional>
 #include <string>
 
-namespace quorate {
+namespace quorate::pages {
 
 // The connection must not check pages. One flipped bit cannot make the result false.
 bool has_stamps(SQLite::Database& state);
@@ -31,4 +31,4 @@ void add_stamps(const std::filesystem::path& file);
 // one sound page lacks only its stamp.
 void mend_stamped_file(const std::filesystem::path& file);
 
-}  // namespace quorate
+}  // namespace quorate::pages

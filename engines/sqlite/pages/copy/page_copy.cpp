@@ -12,7 +12,7 @@
 #include "engines/sqlite/pages/layout/batch_group.hpp"
 #include "engines/sqlite/pages/layout/header_stamp.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 namespace {
 
 constexpr std::uint64_t kNotableBytes = 1024UL * 1024;
@@ -434,4 +434,4 @@ Result<void> PageCopy::check_health() {
   return log_.is_huge() && !is_writing_ ? log_.work_off() : Result<void>();
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

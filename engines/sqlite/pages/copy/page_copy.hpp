@@ -25,7 +25,7 @@
 #include "engines/sqlite/pages/layout/page_changes.hpp"
 #include "engines/sqlite/pages/state/copy_state.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 struct BatchGroup;
 
@@ -126,4 +126,4 @@ class PageCopy final : public SqliteCopy {
   bool lacks_stamp_ = false;
 };
 
-}  // namespace quorate
+}  // namespace quorate::pages

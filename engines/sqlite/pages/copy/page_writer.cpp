@@ -7,7 +7,7 @@
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/pages/layout/header_stamp.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 void PageWriter::hold(std::string_view changes, PageChangesReader& change, bool is_known,
                       bool file_is_ahead) {
@@ -128,4 +128,4 @@ void PageWriter::commit_checksums(std::span<const std::uint64_t> passed_digests)
                         passed_digests);
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

@@ -18,7 +18,7 @@
 #include "engines/sqlite/pages/history/held_history.hpp"
 #include "engines/sqlite/pages/layout/page_changes.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 class PageWriter {
  public:
@@ -80,4 +80,4 @@ class PageWriter {
   std::string page_;
 };
 
-}  // namespace quorate
+}  // namespace quorate::pages

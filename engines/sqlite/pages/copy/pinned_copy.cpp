@@ -4,7 +4,7 @@
 
 #include "engines/sqlite/pages/layout/header_stamp.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 PinnedCopy::PinnedCopy(CommittedCopy& copy)
     : pages_(copy.file, PageFile::Access::read),
@@ -39,4 +39,4 @@ void PinnedCopy::for_each_page(const std::function<void(std::string_view)>& take
   }
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

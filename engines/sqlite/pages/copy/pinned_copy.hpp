@@ -12,7 +12,7 @@
 #include "engines/sqlite/pages/layout/recent_pages.hpp"
 #include "engines/sqlite/pages/state/state_database.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 // What a copy has committed. Only the copy's thread changes it, and holds the mutex from before it
 // commits until this is true again.
@@ -51,4 +51,4 @@ class PinnedCopy {
   Checksums checksums_;
 };
 
-}  // namespace quorate
+}  // namespace quorate::pages

@@ -10,7 +10,7 @@
 #include "core/storage/replicated_engine.hpp"
 #include "engines/sqlite/pages/state/state_database.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 class SqliteCopy {
  public:
@@ -33,4 +33,4 @@ class SqliteCopy {
   virtual void empty_log() = 0;
 };
 
-}  // namespace quorate
+}  // namespace quorate::pages

@@ -6,7 +6,7 @@
 #include "core/storage/space_reserve.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 namespace {
 
 constexpr std::size_t kMemoryBytes = 32UL * 1024 * 1024;
@@ -225,4 +225,4 @@ bool Draft::follow_copy(std::uint64_t digest) {
   return true;
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

@@ -18,7 +18,7 @@
 #include "engines/sqlite/pages/copy/page_copy.hpp"
 #include "engines/sqlite/pages/files/spill_file.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 class Draft {
  public:
@@ -129,4 +129,4 @@ class Draft {
   std::string after_;
 };
 
-}  // namespace quorate
+}  // namespace quorate::pages

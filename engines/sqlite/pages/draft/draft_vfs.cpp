@@ -6,7 +6,7 @@
 #include "engines/sqlite/base/paced_file.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 namespace {
 
 constexpr std::size_t kJournalMemoryBytes = 16UL * 1024 * 1024;
@@ -150,4 +150,4 @@ const sqlite3_io_methods& DraftVfs::methods() {
   return methods;
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

@@ -12,7 +12,7 @@
 #include "engines/sqlite/base/request_limits.hpp"
 #include "engines/sqlite/pages/draft/draft.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 class DraftVfs {
  public:
@@ -50,4 +50,4 @@ class DraftVfs {
   std::string bytes_;
 };
 
-}  // namespace quorate
+}  // namespace quorate::pages

@@ -8,7 +8,7 @@
 #include "engines/sqlite/base/footprint.hpp"
 #include "engines/sqlite/pages/files/wal_index.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 namespace {
 
 // Fewer are not worth a sync of their own.
@@ -109,4 +109,4 @@ void AppendedPages::finish() {
   must_truncate_ = false;
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

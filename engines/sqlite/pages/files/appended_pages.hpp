@@ -22,7 +22,7 @@
 
 #include "engines/sqlite/pages/layout/page_layout.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 class AppendedPages {
  public:
@@ -60,4 +60,4 @@ class AppendedPages {
   std::uint64_t unsynced_bytes_ = 0;
 };
 
-}  // namespace quorate
+}  // namespace quorate::pages

@@ -8,7 +8,7 @@
 #include "engines/sqlite/pages/files/wal_index.hpp"
 #include "engines/sqlite/pages/layout/own_row.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 bool FileWatch::check_file_is_current(std::uint64_t log_base) {
   if (log_base == 0) return true;
@@ -51,4 +51,4 @@ Result<void> FileWatch::check_in_place() const {
                                           "deleted.");
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

@@ -10,7 +10,7 @@
 #include "engines/sqlite/pages/files/write_ahead_log.hpp"
 #include "engines/sqlite/pages/layout/page_layout.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 class FileWatch {
  public:
@@ -37,4 +37,4 @@ class FileWatch {
   bool is_changed_ = false;
 };
 
-}  // namespace quorate
+}  // namespace quorate::pages

@@ -1,8 +1,9 @@
 #include "engines/sqlite/pages/files/gathered_frames.hpp"
 
+#include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/pages/layout/page_layout.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 namespace {
 
 // SQLite's VFS writes less than 128 KiB at once.
@@ -88,4 +89,4 @@ int GatheredFrames::flush() {
   return code;
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

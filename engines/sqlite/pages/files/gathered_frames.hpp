@@ -11,7 +11,7 @@
 
 #include "engines/sqlite/format/wal_layout.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 class GatheredFrames {
  public:
@@ -52,4 +52,4 @@ class GatheredFrames {
   std::optional<std::uint64_t> marked_;
 };
 
-}  // namespace quorate
+}  // namespace quorate::pages

@@ -2,10 +2,11 @@
 
 #include <sqlite3.h>
 
+#include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/pages/files/gathered_frames.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 PageFile::PageFile(const std::filesystem::path& file, Access access)
     : database_(open_own_database(file, access == Access::write)) {
@@ -110,4 +111,4 @@ void PageFile::rollback() noexcept {
   appended_.reset();
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

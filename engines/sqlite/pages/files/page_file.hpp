@@ -16,7 +16,7 @@
 #include "engines/sqlite/pages/files/appended_pages.hpp"
 #include "engines/sqlite/pages/layout/checksums.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 class PageFile {
  public:
@@ -68,4 +68,4 @@ class PageFile {
   std::unique_ptr<AppendedPages> appended_;
 };
 
-}  // namespace quorate
+}  // namespace quorate::pages

@@ -7,7 +7,7 @@
 #include "core/storage/file.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 namespace {
 
 // A multiple of every page size, so no page lies across the end of the memory.
@@ -81,4 +81,4 @@ void SpillFile::clear() {
   share_.shrink_to(0);
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

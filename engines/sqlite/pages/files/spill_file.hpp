@@ -15,7 +15,7 @@
 #include "core/util/cache_share.hpp"
 #include "engines/sqlite/base/footprint.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 class SpillFile {
  public:
@@ -51,4 +51,4 @@ class SpillFile {
   std::uint64_t size_ = 0;
 };
 
-}  // namespace quorate
+}  // namespace quorate::pages

@@ -11,7 +11,7 @@
 
 #include "engines/sqlite/pages/layout/page_layout.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 inline sqlite3_file* database_file_of(sqlite3* connection) {
   sqlite3_file* file = nullptr;
@@ -54,4 +54,4 @@ class WalIndex {
   sqlite3_file* file_;
 };
 
-}  // namespace quorate
+}  // namespace quorate::pages

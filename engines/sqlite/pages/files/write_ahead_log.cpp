@@ -20,7 +20,7 @@
 #include "engines/sqlite/pages/files/page_file.hpp"
 #include "engines/sqlite/pages/files/wal_index.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 namespace {
 
 // 8 MiB. The log grows by this much before a checkpoint that readers have held up is tried again.
@@ -353,4 +353,4 @@ void WriteAheadLog::fit_limit_to_database() {
   connection_.tryExec("PRAGMA journal_size_limit = " + std::to_string(limit * kUsualFrameBytes));
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

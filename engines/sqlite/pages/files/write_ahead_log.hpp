@@ -16,7 +16,7 @@
 #include "core/util/error.hpp"
 #include "engines/sqlite/base/footprint.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 class WriteAheadLog {
  public:
@@ -143,4 +143,4 @@ class WriteAheadLog {
   int restart_at_;
 };
 
-}  // namespace quorate
+}  // namespace quorate::pages

@@ -10,7 +10,7 @@
 
 #include "engines/sqlite/pages/files/spill_file.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 class HeldHistory {
  public:
@@ -39,4 +39,4 @@ class HeldHistory {
   std::vector<std::size_t> sizes_;
 };
 
-}  // namespace quorate
+}  // namespace quorate::pages

@@ -4,7 +4,7 @@
 #include <limits>
 #include <utility>
 
-namespace quorate {
+namespace quorate::pages {
 namespace {
 
 // The SQL comments are for people who look at the schema.
@@ -124,4 +124,4 @@ void HistoryIndexer::append(std::int64_t first_slot, const KeySlots& slots) {
   }
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

@@ -13,7 +13,7 @@
 #include "engines/sqlite/pages/history/history_keys.hpp"
 #include "engines/sqlite/pages/history/history_store.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 class HistoryIndexer {
  public:
@@ -52,4 +52,4 @@ class HistoryIndexer {
   bool is_saved_ = true;
 };
 
-}  // namespace quorate
+}  // namespace quorate::pages

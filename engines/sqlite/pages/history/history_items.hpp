@@ -6,7 +6,7 @@
 
 #include "core/data/bytes.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 enum class HistoryItem : char {
   // See HistoryBlockReader.
@@ -30,4 +30,4 @@ inline void append_item(std::string& items, HistoryItem kind, std::string_view b
   items.append(head.take()).append(bytes);
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

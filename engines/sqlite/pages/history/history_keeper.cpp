@@ -5,10 +5,11 @@
 #include <utility>
 
 #include "core/history/history_block.hpp"
+#include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/pages/history/history_items.hpp"
 #include "engines/sqlite/pages/layout/page_layout.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 namespace {
 
 // The SQL comments are for people who look at the schema.
@@ -230,4 +231,4 @@ void HistoryKeeper::load(std::string_view record) {
   added_bytes_ = 0;
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

@@ -12,7 +12,7 @@
 #include "engines/sqlite/pages/history/history_indexer.hpp"
 #include "engines/sqlite/pages/history/history_store.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 class HistoryKeeper {
  public:
@@ -75,4 +75,4 @@ class HistoryKeeper {
   std::uint64_t added_bytes_ = 0;
 };
 
-}  // namespace quorate
+}  // namespace quorate::pages

@@ -7,7 +7,7 @@
 #include "core/util/digest.hpp"
 #include "engines/sqlite/values/key_equality.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 namespace {
 
 constexpr std::uint64_t kKeyRunBytes = 4UL * 1024 * 1024;
@@ -98,4 +98,4 @@ bool find_in_slot(std::string_view entries, std::uint32_t hash, std::vector<Hist
   return entries.empty();
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

@@ -13,7 +13,7 @@
 #include "core/history/history_block.hpp"
 #include "core/history/history_query.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 inline constexpr std::uint32_t kSlotsInKeyRun = 256;
 
@@ -41,4 +41,4 @@ class KeySlots {
 // Appends the places that a slot has for this hash. Returns false if the entries are malformed.
 bool find_in_slot(std::string_view entries, std::uint32_t hash, std::vector<HistoryPlace>& places);
 
-}  // namespace quorate
+}  // namespace quorate::pages

@@ -8,10 +8,11 @@
 #include "core/data/bytes.hpp"
 #include "core/history/last_entry_query.hpp"
 #include "core/util/digest.hpp"
+#include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/pages/history/history_keys.hpp"
 #include "engines/sqlite/pages/layout/page_layout.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 namespace {
 
 constexpr unsigned kPartBits = 20;
@@ -288,4 +289,4 @@ void HistoryStore::for_each_record(const HistorySink& take) {
   while (blocks.step()) take(record_of(block_in(blocks)));
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

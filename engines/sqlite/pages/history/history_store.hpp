@@ -19,7 +19,7 @@
 #include "core/history/table_lineage.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 // The row id of a block. It has room for 64 GiB of blocks in one entry.
 std::int64_t place_number(HistoryPlace place);
@@ -117,4 +117,4 @@ enum class HistoryRecord : char { head = 'h', note = 'n', block = 'b' };
 std::string record_of(const HistoryBlock& block);
 std::string record_of_note(std::string_view key, std::string_view value);
 
-}  // namespace quorate
+}  // namespace quorate::pages

@@ -9,10 +9,11 @@
 
 #include "core/pages/page_step.hpp"
 #include "core/util/digest.hpp"
+#include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/pages/history/history_store.hpp"
 #include "engines/sqlite/pages/layout/page_layout.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 // The index of the last restore, as text.
 inline constexpr std::string_view kRestoreNote = "mount restore";
@@ -29,4 +30,4 @@ inline std::uint64_t stored_epoch(HistoryStore& store, const std::string& cluste
   return digest_of(cluster_id + '\n' + store.note(kRestoreNote).value_or("")).low;
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

@@ -3,9 +3,10 @@
 #include <map>
 
 #include "engines/common/value_digest.hpp"
+#include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/pages/layout/page_changes.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 namespace {
 
 // Runs are patched in order, so those of later batches simply follow.
@@ -78,4 +79,4 @@ BatchGroup group_of(const CopyProgress& before, std::span<const CommittedBatch> 
   return group;
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

@@ -10,7 +10,7 @@
 #include "core/storage/group_committer.hpp"
 #include "engines/sqlite/pages/layout/own_row.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 struct BatchGroup {
   std::string changes = {};
@@ -33,4 +33,4 @@ std::optional<GroupCommitter::BatchSize> size_of_groupable(std::string_view chan
 // Requires at least one batch, and that all are groupable.
 BatchGroup group_of(const CopyProgress& before, std::span<const CommittedBatch> batches);
 
-}  // namespace quorate
+}  // namespace quorate::pages

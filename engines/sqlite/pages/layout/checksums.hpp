@@ -9,7 +9,7 @@
 
 #include "engines/sqlite/pages/layout/page_layout.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 class Checksums {
  public:
@@ -49,4 +49,4 @@ class Checksums {
   std::set<std::size_t> changed_chunks_;
 };
 
-}  // namespace quorate
+}  // namespace quorate::pages

@@ -3,7 +3,7 @@
 #include "core/util/random_number.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 namespace {
 
 constexpr std::size_t kStampedIndexField = kHeaderStampField;
@@ -81,4 +81,4 @@ std::string empty_first_page() {
   return page;
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

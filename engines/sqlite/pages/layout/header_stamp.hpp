@@ -12,7 +12,7 @@
 
 #include "engines/sqlite/pages/layout/own_row.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 // Returns a random OwnRow::state_id. A stamp has room for 32 bits of it.
 std::uint64_t new_state_id(const PageLayout& layout);
@@ -32,4 +32,4 @@ OwnRow with_header_stamp(OwnRow row, const OwnRow& stamp);
 // Returns the only page of an empty database. It does not depend on the version of SQLite.
 std::string empty_first_page();
 
-}  // namespace quorate
+}  // namespace quorate::pages

@@ -7,7 +7,7 @@
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/schema/schema.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 namespace {
 
 // The SQL comments are for people who look at the schema. Release 0.2 adds the columns elapsed_us,
@@ -217,4 +217,4 @@ Position load_position(SQLite::Database& database) {
           .term = static_cast<std::uint64_t>(row.getColumn(1).getInt64())};
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

@@ -16,7 +16,7 @@
 #include "core/storage/replicated_engine.hpp"
 #include "engines/sqlite/pages/layout/page_layout.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 // These two judge the number that a file has for its ClusterFormat.
 inline bool is_later_format(std::optional<std::int64_t> number) {
@@ -88,4 +88,4 @@ OwnRow load_own_row(SQLite::Database& database);
 // Returns the position in a database of any format, in the open read transaction if there is one.
 Position load_position(SQLite::Database& database);
 
-}  // namespace quorate
+}  // namespace quorate::pages

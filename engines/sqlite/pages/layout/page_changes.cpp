@@ -7,7 +7,7 @@
 #include "core/wire/chunk_compression.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 namespace {
 
 // The first byte. Row changes begin with a small number.
@@ -214,4 +214,4 @@ Result<BatchSummary> summary_in(std::string_view part) {
   return guarded([&]() -> Result<BatchSummary> { return PageChangesReader(part).summary(); });
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

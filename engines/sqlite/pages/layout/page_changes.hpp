@@ -12,7 +12,7 @@
 #include "core/util/error.hpp"
 #include "engines/sqlite/pages/layout/page_layout.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 // What a batch has done, for people who look through a backup. No node acts on it.
 struct BatchSummary {
@@ -101,4 +101,4 @@ bool are_uncompressed_changes(std::string_view part);
 // Returns the summary that the last part of a batch has. Error: corrupt.
 Result<BatchSummary> summary_in(std::string_view part);
 
-}  // namespace quorate
+}  // namespace quorate::pages

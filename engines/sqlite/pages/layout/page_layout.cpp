@@ -1,11 +1,9 @@
 #include "engines/sqlite/pages/layout/page_layout.hpp"
 
-#include <SQLiteCpp/Exception.h>
-#include <sqlite3.h>
-
 #include "core/util/widest_xxh3.hpp"
+#include "engines/sqlite/base/sqlite_error.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 PageLayout layout_of(std::string_view first_page, PageNumber own_page) {
   const std::uint32_t size = format::field_at(first_page, 16, 2);
@@ -44,12 +42,8 @@ std::uint64_t checksum_of(PageNumber page, std::string_view bytes) {
   return XXH3_64bits_withSeed(&of_bytes, sizeof(of_bytes), page);
 }
 
-void throw_damage(const std::string& what) {
-  throw SQLite::Exception(what, SQLITE_CORRUPT);
-}
-
 void throw_damaged_page(PageNumber page) {
   throw_damage("page " + std::to_string(page) + " does not match its checksum");
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

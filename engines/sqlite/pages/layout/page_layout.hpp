@@ -11,7 +11,7 @@
 #include "core/storage/database_policy.hpp"
 #include "engines/sqlite/format/database_header.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 struct PageLayout {
   std::uint32_t page_bytes = 0;
@@ -52,7 +52,6 @@ void make_common(const PageLayout& layout, PageNumber page, std::string& bytes);
 std::uint64_t checksum_of(PageNumber page, std::string_view bytes);
 
 // Throws SQLite::Exception with SQLITE_CORRUPT.
-[[noreturn]] void throw_damage(const std::string& what);
 [[noreturn]] void throw_damaged_page(PageNumber page);
 
-}  // namespace quorate
+}  // namespace quorate::pages

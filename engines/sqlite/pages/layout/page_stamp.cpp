@@ -3,7 +3,7 @@
 #include <array>
 #include <cstring>
 
-namespace quorate {
+namespace quorate::pages {
 namespace {
 
 std::uint64_t checksum_before_stamp(PageNumber page, std::span<const char> bytes) {
@@ -56,4 +56,4 @@ void mend_flipped_bit(PageNumber page, std::span<char> bytes) {
   }
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

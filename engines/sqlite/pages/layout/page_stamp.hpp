@@ -12,7 +12,7 @@
 
 #include "engines/sqlite/pages/layout/page_layout.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 inline constexpr int kStampBytes = 16;
 
@@ -29,4 +29,4 @@ bool has_any_stamp(std::span<const char> bytes);
 // Flips the bit with which the page matches its stamp, if there is one. Takes milliseconds.
 void mend_flipped_bit(PageNumber page, std::span<char> bytes);
 
-}  // namespace quorate
+}  // namespace quorate::pages

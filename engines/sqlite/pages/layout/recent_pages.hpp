@@ -12,7 +12,7 @@
 
 #include "engines/sqlite/pages/layout/page_layout.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 class RecentPages {
  public:
@@ -63,4 +63,4 @@ class RecentPages {
   std::size_t pages_ = 0;
 };
 
-}  // namespace quorate
+}  // namespace quorate::pages

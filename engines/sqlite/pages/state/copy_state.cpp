@@ -8,7 +8,7 @@
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/connection/connection.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 namespace {
 
 // An index that is behind gains this much history after an entry, and in each check_health().
@@ -160,4 +160,4 @@ Result<void> CopyState::check_health() {
   return holds_expired_ && (is_quiet || history().is_empty()) ? erase_expired() : Result<void>();
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

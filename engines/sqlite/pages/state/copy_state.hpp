@@ -11,7 +11,7 @@
 #include "engines/sqlite/pages/history/history_keeper.hpp"
 #include "engines/sqlite/pages/state/state_database.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 class CopyState {
  public:
@@ -63,4 +63,4 @@ class CopyState {
   std::uint64_t checked_index_ = 0;
 };
 
-}  // namespace quorate
+}  // namespace quorate::pages

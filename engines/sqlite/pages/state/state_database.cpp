@@ -14,7 +14,7 @@
 #include "engines/sqlite/pages/files/gathered_frames.hpp"
 #include "engines/sqlite/pages/history/history_store.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 namespace {
 
 // The SQL comments are for people who look at the schema.
@@ -428,4 +428,4 @@ void StateDatabase::store(const Checkpoint& checkpoint, const Checksums& checksu
   store_checkpoint(database_, checkpoint, checksums);
 }
 
-}  // namespace quorate
+}  // namespace quorate::pages

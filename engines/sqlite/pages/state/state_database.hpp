@@ -18,7 +18,7 @@
 #include "engines/sqlite/pages/layout/checksums.hpp"
 #include "engines/sqlite/pages/layout/own_row.hpp"
 
-namespace quorate {
+namespace quorate::pages {
 
 std::filesystem::path state_file_of(const std::filesystem::path& database);
 
@@ -118,4 +118,4 @@ class StateDatabase {
   std::string frames_;
 };
 
-}  // namespace quorate
+}  // namespace quorate::pages
