@@ -1,5 +1,5 @@
-file(GLOB_RECURSE SOURCES CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} cli/*.cpp cpp/*.cpp fuse/*.cpp mount/*.cpp
-     volume/*.cpp)
+file(GLOB_RECURSE SOURCES CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} child/*.cpp cli/*.cpp cpp/*.cpp fuse/*.cpp
+     mount/*.cpp volume/*.cpp)
 add_library(quorate_clients STATIC ${SOURCES})
 target_link_libraries(quorate_clients PUBLIC quorate_common quorate_config
                       PRIVATE Boost::url CLI11::CLI11 PkgConfig::FUSE PkgConfig::LIBEDIT SQLiteCpp SQLite::SQLite3)

@@ -2,7 +2,7 @@
 #include <iostream>
 #include <string_view>
 
-#include "clients/fuse/command_keeper.hpp"
+#include "clients/child/command_keeper.hpp"
 #include "clients/volume/compose/container_fence.hpp"
 #include "clients/volume/kernel/file_helper.hpp"
 #include "common/process/escaped_output.hpp"

@@ -15,7 +15,8 @@ from pathlib import Path
 RECENT_S = 4 * 3600
 # The longest match counts. Each group also owns its directory in tests/.
 ROOMS = {
-    "volume": ("clients/volume/", "clients/fuse/", "core/volumes/", "engines/sqlite/volumes/", "server/volumes/"),
+    "volume": ("clients/volume/", "clients/fuse/", "clients/child/", "core/volumes/", "engines/sqlite/volumes/",
+               "engines/sqlite/format/", "server/volumes/"),
     "mount": ("clients/mount/", "core/pages/", "server/mounts/"),
     "cluster": ("core/", "engines/sqlite/pages/", "server/cluster/", "server/joining/", "server/peer/"),
     "api": ("clients/", "common/", "config/", "docs/", "engines/", "server/"),

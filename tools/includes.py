@@ -32,6 +32,7 @@ CLOSED_ROOMS = {
     "server/rows/": ("server/history/",),
     "server/health/": ("server/api/", "server/history/"),
     "server/mounts/": ("server/history/", "core/history/"),
+    "clients/child/": ("clients/fuse/", "clients/mount/", "clients/volume/"),
     "clients/fuse/": ("clients/mount/", "clients/volume/"),
     "clients/mount/": ("clients/volume/",),
     **{room: rooms[:position] for rooms in (VOLUME_ROOMS, PAGE_ROOMS) for position, room in enumerate(rooms)},

@@ -22,7 +22,7 @@ check_file_names() {
 # The compiler does not check what the standard's mutexes guard.
 check_locks() {
   local unchecked='std::(\w*mutex|lock_guard|(unique|scoped|shared)_lock|condition_variable)|pthread_(mutex|rwlock)_t'
-  grep -rnE "$unchecked|no_thread_safety_analysis" clients/fuse clients/volume || return 0
+  grep -rnE "$unchecked|no_thread_safety_analysis" clients/child clients/fuse clients/volume || return 0
   echo "These directories use only the locks of core/util/checked_mutex.hpp"
   return 1
 }

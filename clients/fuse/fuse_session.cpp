@@ -10,7 +10,7 @@
 #include "clients/fuse/libfuse.hpp"
 #include "clients/fuse/mount_point.hpp"
 
-namespace quorate::mount {
+namespace quorate::fuse {
 namespace {
 
 // Each request that waits for the cluster or for a lock occupies a thread.
@@ -87,4 +87,4 @@ void FuseSession::unmount() {
     detach_mount(directory_);
 }
 
-}  // namespace quorate::mount
+}  // namespace quorate::fuse

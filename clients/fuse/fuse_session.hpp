@@ -15,7 +15,7 @@ struct fuse_lowlevel_ops;
 struct fuse_session;
 // NOLINTEND(readability-identifier-naming)
 
-namespace quorate::mount {
+namespace quorate::fuse {
 
 struct SessionOptions {
   // Absolute.
@@ -51,4 +51,4 @@ class FuseSession {
   std::atomic<bool> has_ended_ = false;
 };
 
-}  // namespace quorate::mount
+}  // namespace quorate::fuse

@@ -9,7 +9,7 @@
 
 #include "core/storage/file.hpp"
 
-namespace quorate::mount {
+namespace quorate::fuse {
 
 int kernel_mount_id(const std::filesystem::path& path) {
   constexpr std::string_view kField = "mnt_id:\t";
@@ -38,4 +38,4 @@ bool is_quorate_mount(const std::filesystem::path& path) {
   return false;
 }
 
-}  // namespace quorate::mount
+}  // namespace quorate::fuse

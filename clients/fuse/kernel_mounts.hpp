@@ -6,7 +6,7 @@
 
 #include <filesystem>
 
-namespace quorate::mount {
+namespace quorate::fuse {
 
 // Returns the kernel's id of the topmost mount at this path, or 0 if it is unknown. Does not
 // allocate, so it is safe after fork().
@@ -15,4 +15,4 @@ int kernel_mount_id(const std::filesystem::path& path);
 // Returns whether that mount was made by `quorate mount` or `quorate run`.
 bool is_quorate_mount(const std::filesystem::path& path);
 
-}  // namespace quorate::mount
+}  // namespace quorate::fuse

@@ -4,7 +4,7 @@
 #define FUSE_USE_VERSION 312
 #include <fuse_lowlevel.h>
 
-namespace quorate::mount {
+namespace quorate::fuse {
 
 template <typename Open>
 Open& behind_handle(const fuse_file_info* info) {
@@ -19,4 +19,4 @@ inline void choose_page_cache(fuse_conn_info& kernel) {
   kernel.want |= kernel.capable & static_cast<unsigned>(FUSE_CAP_EXPLICIT_INVAL_DATA);
 }
 
-}  // namespace quorate::mount
+}  // namespace quorate::fuse

@@ -7,13 +7,13 @@
 #include <array>
 #include <utility>
 
-#include "clients/fuse/lease_clock.hpp"
+#include "clients/child/lease_clock.hpp"
 #include "common/json/application_json.hpp"
 #include "core/cluster/database_info.hpp"
 #include "core/text/utf8.hpp"
 #include "core/util/random_number.hpp"
 
-namespace quorate::mount {
+namespace quorate::fuse {
 namespace {
 
 constexpr std::size_t kMaxReportedPathBytes = 80;
@@ -164,4 +164,4 @@ Clock::time_point MountLease::search_leader(const std::stop_token& stop) {
   return Clock::now() + kReportPause;
 }
 
-}  // namespace quorate::mount
+}  // namespace quorate::fuse

@@ -15,7 +15,7 @@
 #include "clients/fuse/patience.hpp"
 #include "core/pages/page_step.hpp"
 
-namespace quorate::mount {
+namespace quorate::fuse {
 
 // Returns the name under which this machine reports.
 std::string host_name();
@@ -76,4 +76,4 @@ class MountLease {
   std::vector<std::jthread> threads_;
 };
 
-}  // namespace quorate::mount
+}  // namespace quorate::fuse

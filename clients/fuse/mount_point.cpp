@@ -15,7 +15,7 @@
 #include "clients/fuse/kernel_mounts.hpp"
 #include "core/storage/file.hpp"
 
-namespace quorate::mount {
+namespace quorate::fuse {
 namespace {
 
 // Returns false if the program cannot be run.
@@ -101,4 +101,4 @@ Result<std::filesystem::path> make_mount_point(const std::filesystem::path& dire
   return path;
 }
 
-}  // namespace quorate::mount
+}  // namespace quorate::fuse

@@ -8,7 +8,7 @@
 
 #include "core/util/error.hpp"
 
-namespace quorate::mount {
+namespace quorate::fuse {
 
 std::unexpected<Error> cannot_mount(const std::string& why);
 
@@ -27,4 +27,4 @@ void detach_mount(const std::filesystem::path& directory);
 // Creates the directory, and returns its absolute path. Error: it has a live FUSE mount.
 Result<std::filesystem::path> make_mount_point(const std::filesystem::path& directory);
 
-}  // namespace quorate::mount
+}  // namespace quorate::fuse

@@ -3,7 +3,7 @@
 
 #include <chrono>
 
-namespace quorate::mount {
+namespace quorate::fuse {
 
 using Clock = std::chrono::steady_clock;
 using Millis = std::chrono::milliseconds;
@@ -12,4 +12,4 @@ using Millis = std::chrono::milliseconds;
 inline constexpr std::chrono::seconds kPatience{30};
 inline constexpr Millis kRetryPause{25};
 
-}  // namespace quorate::mount
+}  // namespace quorate::fuse

@@ -14,13 +14,13 @@ constexpr std::chrono::seconds kRepeatedLogPause{5};
 
 }  // namespace
 
-bool DatabaseState::may_write(Clock::time_point now) const {
+bool DatabaseState::may_write(fuse::Clock::time_point now) const {
   if (ended || is_behind || applying || unsettled || is_committing) return false;
   if (context.mode == MountMode::exclusive) return context.lease.is_valid();
   return cluster_lock.is_held(now) && cluster_lock.has_slice() && !cluster_lock.is_spent(now);
 }
 
-bool DatabaseState::is_being_read(Clock::time_point now) const {
+bool DatabaseState::is_being_read(fuse::Clock::time_point now) const {
   return now < read_at + kReadingTime || locks.is_reading();
 }
 
@@ -55,7 +55,7 @@ void DatabaseState::note_failure(std::string_view what, const Error& error) {
       context.mode == MountMode::exclusive && error.reason == ErrorReason::database_owned;
   if (is_gone(error) || is_disowned || error.code == ErrorCode::corrupt) return end(error);
   if (error.reason == ErrorReason::pages_stale) is_behind = true;
-  const Clock::time_point now = Clock::now();
+  const fuse::Clock::time_point now = fuse::Clock::now();
   if (error.message == logged && now < logged_at + kRepeatedLogPause) return;
   logged = error.message;
   logged_at = now;

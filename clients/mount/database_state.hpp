@@ -43,12 +43,12 @@ struct LocalWriter {
 
 struct DatabaseState {
   // Whether an application's transaction may begin to write now.
-  bool may_write(Clock::time_point now) const;
+  bool may_write(fuse::Clock::time_point now) const;
   bool has_granted_writer() const { return writer && writer->kind == LocalWriter::Kind::granted; }
   // Whether SQLite may be about to publish an accepted commit.
   bool is_publishing() const { return writer && writer->has_committed; }
   // Whether applications read, and the replica should therefore follow the cluster.
-  bool is_being_read(Clock::time_point now) const;
+  bool is_being_read(fuse::Clock::time_point now) const;
   // Has a helper move the WAL into the database file, as far as other connections allow. Unlocks
   // meanwhile.
   void checkpoint(std::unique_lock<std::mutex>& lock);
@@ -93,15 +93,15 @@ struct DatabaseState {
 
   ClusterLock cluster_lock = {};
   // Until when an application is assumed to want the write lock.
-  Clock::time_point wanted_until = {};
+  fuse::Clock::time_point wanted_until = {};
   // Why the cluster has refused the lock just now, for a reason that does not pass.
   std::optional<Error> lock_refusal = {};
 
   // The replica has all that was committed before this time.
-  Clock::time_point current_at = Clock::now();
-  Clock::time_point read_at = {};
+  fuse::Clock::time_point current_at = fuse::Clock::now();
+  fuse::Clock::time_point read_at = {};
   // The first read that has found the replica old, if it still is.
-  std::optional<Clock::time_point> awaited_since = {};
+  std::optional<fuse::Clock::time_point> awaited_since = {};
   ReadConfirmations confirmations = {};
   // Counts the commits whose writers have unlocked.
   std::uint64_t published = 0;
@@ -110,7 +110,7 @@ struct DatabaseState {
   std::size_t wal_reads = 0;
 
   std::string logged = {};
-  Clock::time_point logged_at = {};
+  fuse::Clock::time_point logged_at = {};
 };
 
 }  // namespace quorate::mount

@@ -8,13 +8,13 @@
 namespace quorate::mount {
 namespace {
 
-constexpr Millis kPollPause{10};
+constexpr fuse::Millis kPollPause{10};
 // An owner only looks whether it has lost its database.
-constexpr Millis kOwnersPollPause{1'000};
-constexpr Millis kLockTick{2};
-constexpr Millis kStepTime{2'000};
-constexpr Millis kQueryTime{2'000};
-constexpr Millis kFailurePause{100};
+constexpr fuse::Millis kOwnersPollPause{1'000};
+constexpr fuse::Millis kLockTick{2};
+constexpr fuse::Millis kStepTime{2'000};
+constexpr fuse::Millis kQueryTime{2'000};
+constexpr fuse::Millis kFailurePause{100};
 
 }  // namespace
 
@@ -28,7 +28,7 @@ void DatabaseWorker::wake() {
   state_->has_work.notify_one();
 }
 
-Clock::duration DatabaseWorker::poll_pause() const {
+fuse::Clock::duration DatabaseWorker::poll_pause() const {
   return state_->context.mode == MountMode::exclusive ? kOwnersPollPause : kPollPause;
 }
 
@@ -36,7 +36,7 @@ void DatabaseWorker::run() {
   DatabaseState& state = *state_;
   Lock lock(state.mutex);
   while (!state.ended) {
-    const Clock::time_point now = Clock::now();
+    const fuse::Clock::time_point now = fuse::Clock::now();
     if (do_next(lock, now)) continue;
     const bool has_lock = state.cluster_lock.id() != 0;
     if (!has_lock && !state.writer && !state.is_being_read(now) && now > state.wanted_until) break;
@@ -46,7 +46,7 @@ void DatabaseWorker::run() {
   is_running_ = false;
 }
 
-bool DatabaseWorker::do_next(Lock& lock, Clock::time_point now) {
+bool DatabaseWorker::do_next(Lock& lock, fuse::Clock::time_point now) {
   DatabaseState& state = *state_;
   if (state.is_committing) return false;
   const bool is_writing = state.has_granted_writer();
@@ -73,7 +73,7 @@ bool DatabaseWorker::do_next(Lock& lock, Clock::time_point now) {
   return true;
 }
 
-bool DatabaseWorker::tend_cluster_lock(Lock& lock, Clock::time_point now) {
+bool DatabaseWorker::tend_cluster_lock(Lock& lock, fuse::Clock::time_point now) {
   DatabaseState& state = *state_;
   ClusterLock& cluster_lock = state.cluster_lock;
   const bool is_wanted = now < state.wanted_until && !state.lock_refusal;
@@ -108,7 +108,7 @@ void DatabaseWorker::pause_after(Lock& lock, std::string_view what, const Error&
   // The lease's thread logs it if the cluster is away.
   if (!may_pass(error)) state_->note_failure(what, error);
   lock.unlock();
-  std::this_thread::sleep_for(may_pass(error) ? kRetryPause : kFailurePause);
+  std::this_thread::sleep_for(may_pass(error) ? fuse::kRetryPause : kFailurePause);
   lock.lock();
 }
 
@@ -126,7 +126,7 @@ void DatabaseWorker::settle(Lock& lock) {
 void DatabaseWorker::take_cluster_lock(Lock& lock) {
   DatabaseState& state = *state_;
   state.cluster_lock.request_id();
-  const Clock::time_point sent = Clock::now();
+  const fuse::Clock::time_point sent = fuse::Clock::now();
   const Result<PageOutcome> outcome = send_step(lock, state.step_head(PageAction::lock));
   if (!outcome) {
     if (!may_pass(outcome.error())) state.lock_refusal = outcome.error();
@@ -151,7 +151,7 @@ void DatabaseWorker::free_cluster_lock(Lock& lock) {
 
 // A commit checks the same, and so makes this unnecessary.
 void DatabaseWorker::check_ownership(Lock& lock) {
-  polled_at_ = Clock::now();
+  polled_at_ = fuse::Clock::now();
   if (polled_at_ < state_->current_at + kOwnersPollPause) return;
   const Result<PageOutcome> outcome = send_step(lock, state_->step_head(PageAction::lock));
   if (!outcome && !may_pass(outcome.error())) state_->note_failure("cannot read", outcome.error());
@@ -164,12 +164,12 @@ void DatabaseWorker::confirm_reads(Lock& lock) {
   const std::uint64_t digest = state.replica.checksums().digest();
   const std::uint64_t sequence = state.sequence;
   lock.unlock();
-  Result<PageReply> reply = state.client.query({}, Clock::now());
+  Result<PageReply> reply = state.client.query({}, fuse::Clock::now());
   lock.lock();
   if (reply && reply->epoch != state.epoch) reply = database_was_replaced();
   if (!reply) return pause_after(lock, "cannot read", reply.error());
   if (reply->digest == digest) {
-    state.confirmations.confirm(last, Clock::now());
+    state.confirmations.confirm(last, fuse::Clock::now());
     state.changed.notify_all();
   } else if (sequence == state.sequence) {
     state.is_behind = true;
@@ -179,13 +179,13 @@ void DatabaseWorker::confirm_reads(Lock& lock) {
 void DatabaseWorker::catch_up(Lock& lock) {
   DatabaseState& state = *state_;
   const ReadConfirmations::Ticket last = state.confirmations.last_drawn();
-  const Clock::time_point began = Clock::now();
+  const fuse::Clock::time_point began = fuse::Clock::now();
   polled_at_ = began;
   if (auto done = fetch_and_apply(lock); !done)
     return pause_after(lock, "cannot follow the cluster", done.error());
   if (state.is_behind) return;
   state.current_at = began;
-  state.confirmations.confirm(last, Clock::now());
+  state.confirmations.confirm(last, fuse::Clock::now());
   if (state.awaited_since <= began) state.awaited_since.reset();
   state.changed.notify_all();
 }
@@ -197,7 +197,7 @@ Result<void> DatabaseWorker::fetch_and_apply(Lock& lock) {
   const PageFetch fetch{
       .ask =
           [&state](const PageQuery& query) {
-            return state.client.query(query, Clock::now() + kQueryTime);
+            return state.client.query(query, fuse::Clock::now() + kQueryTime);
           },
       .epoch = state.epoch,
       .since = compares_all_ ? std::nullopt : std::optional(digest),

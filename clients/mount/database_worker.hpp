@@ -31,9 +31,9 @@ class DatabaseWorker : public std::enable_shared_from_this<DatabaseWorker> {
 
   void run();
   // Returns false if nothing is due.
-  bool do_next(Lock& lock, Clock::time_point now);
-  bool tend_cluster_lock(Lock& lock, Clock::time_point now);
-  Clock::duration poll_pause() const;
+  bool do_next(Lock& lock, fuse::Clock::time_point now);
+  bool tend_cluster_lock(Lock& lock, fuse::Clock::time_point now);
+  fuse::Clock::duration poll_pause() const;
   Result<PageOutcome> send_step(Lock& lock, const PageStepHead& head);
   void settle(Lock& lock);
   void take_cluster_lock(Lock& lock);
@@ -53,7 +53,7 @@ class DatabaseWorker : public std::enable_shared_from_this<DatabaseWorker> {
   bool has_applied_pages_ = false;
   // After a failure, the list of changed pages is not trusted.
   bool compares_all_ = false;
-  Clock::time_point polled_at_;
+  fuse::Clock::time_point polled_at_;
 };
 
 }  // namespace quorate::mount

@@ -12,7 +12,7 @@ constexpr std::chrono::seconds kProgressPause{2};
 }  // namespace
 
 Result<FetchedFile> FetchedFile::open(const PageClient& client, const std::filesystem::path& path) {
-  const Result<PageReply> head = client.query({}, Clock::now() + kPatience);
+  const Result<PageReply> head = client.query({}, fuse::Clock::now() + fuse::kPatience);
   if (!head) return fail(head);
   Result<CheckedFile> file = CheckedFile::open(path, head->page_bytes);
   if (!file) return fail(file);
@@ -21,17 +21,20 @@ Result<FetchedFile> FetchedFile::open(const PageClient& client, const std::files
 }
 
 Result<void> FetchedFile::refresh(const PageClient& client) {
-  Clock::time_point next_progress = Clock::now() + kProgressPause;
+  fuse::Clock::time_point next_progress = fuse::Clock::now() + kProgressPause;
   const Result<PageState> state = fetch_pages(
-      {.ask = [&](const PageQuery& query) { return client.query(query, Clock::now() + kPatience); },
+      {.ask =
+           [&](const PageQuery& query) {
+             return client.query(query, fuse::Clock::now() + fuse::kPatience);
+           },
        .epoch = epoch_,
        .since = is_whole_ ? std::optional(file_.checksums().digest()) : std::nullopt,
        .checksum = [this](PageNumber page) { return file_.checksums().of(page); },
        .put = [this](PageNumber page, std::string_view bytes) { return file_.write(page, bytes); },
        .on_progress =
            [&](std::uint64_t bytes_left) {
-             if (Clock::now() < next_progress) return;
-             next_progress = Clock::now() + kProgressPause;
+             if (fuse::Clock::now() < next_progress) return;
+             next_progress = fuse::Clock::now() + kProgressPause;
              spdlog::info("{}: fetching, {} MiB left", client.name(), bytes_left >> 20U);
            }});
   is_whole_ = false;

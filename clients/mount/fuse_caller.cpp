@@ -9,7 +9,7 @@ namespace quorate::mount {
 namespace {
 
 // The wait is counted in steps, so that a pause of the whole mount does not use it up.
-constexpr Millis kRetrievalStep{100};
+constexpr fuse::Millis kRetrievalStep{100};
 constexpr int kMaxRetrievalSteps = 50;
 
 using Retrieval = std::move_only_function<void(std::string)>;

@@ -8,24 +8,24 @@
 namespace quorate::mount {
 
 Result<std::filesystem::path> prepare_empty_mount_point(const std::filesystem::path& directory) {
-  if (auto available = check_fuse(true); !available) return fail(available);
-  remove_dead_mount(directory);
-  Result<std::filesystem::path> path = make_mount_point(directory);
+  if (auto available = fuse::check_fuse(true); !available) return fail(available);
+  fuse::remove_dead_mount(directory);
+  Result<std::filesystem::path> path = fuse::make_mount_point(directory);
   std::error_code error;
   if (!path || BareDirectory::is_unused(*path, error)) return path;
-  return cannot_mount(path->string() + (error
-                                            ? ": " + error.message() + "."
-                                            : " is not empty, and a mount would hide its files."));
+  return fuse::cannot_mount(
+      path->string() +
+      (error ? ": " + error.message() + "." : " is not empty, and a mount would hide its files."));
 }
 
-Result<void> mount_files(FuseSession& fuse, FuseFiles& files) {
+Result<void> mount_files(fuse::FuseSession& fuse, FuseFiles& files) {
   fuse_lowlevel_ops operations{};
-  operations.init = [](void*, fuse_conn_info* kernel) { choose_page_cache(*kernel); };
+  operations.init = [](void*, fuse_conn_info* kernel) { fuse::choose_page_cache(*kernel); };
   add_name_operations(operations);
   add_file_operations(operations);
-  const SessionOptions options{.directory = files.context.directory,
-                               .allows_others = !files.users.empty(),
-                               .unmounts_when_killed = true};
+  const fuse::SessionOptions options{.directory = files.context.directory,
+                                     .allows_others = !files.users.empty(),
+                                     .unmounts_when_killed = true};
   const Result<fuse_session*> mounted = fuse.mount(options, operations, &files);
   if (!mounted) return fail(mounted);
   fuse_session* const session = *mounted;

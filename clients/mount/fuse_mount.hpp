@@ -13,6 +13,6 @@ namespace quorate::mount {
 Result<std::filesystem::path> prepare_empty_mount_point(const std::filesystem::path& directory);
 
 // Both must live as long as the process.
-Result<void> mount_files(FuseSession& fuse, FuseFiles& files);
+Result<void> mount_files(fuse::FuseSession& fuse, FuseFiles& files);
 
 }  // namespace quorate::mount

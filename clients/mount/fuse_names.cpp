@@ -163,7 +163,7 @@ void open_file(fuse_req_t request, fuse_ino_t inode, fuse_file_info* info) {
   if ((static_cast<unsigned>(info->flags) & O_TRUNC) != 0) return refuse_write(request);
   if (const int error = open_entry(request, *entry, part_of(inode), info); error != 0)
     return void(fuse_reply_err(request, error));
-  if (fuse_reply_open(request, info) != 0) delete &behind_handle<OpenFile>(info);
+  if (fuse_reply_open(request, info) != 0) delete &fuse::behind_handle<OpenFile>(info);
 }
 
 // An application may ask again and again.
@@ -189,7 +189,8 @@ void create_file(fuse_req_t request, fuse_ino_t, const char* name, mode_t, fuse_
   if (const int error = open_entry(request, **entry, Part::database, info); error != 0)
     return void(fuse_reply_err(request, error));
   const fuse_entry_param described = describe_name(files_of(request), **entry, Part::database);
-  if (fuse_reply_create(request, &described, info) != 0) delete &behind_handle<OpenFile>(info);
+  if (fuse_reply_create(request, &described, info) != 0)
+    delete &fuse::behind_handle<OpenFile>(info);
 }
 
 using Listing = std::vector<std::string>;
@@ -197,13 +198,13 @@ using Listing = std::vector<std::string>;
 void open_directory(fuse_req_t request, fuse_ino_t, fuse_file_info* info) {
   if (!admits(request)) return;
   info->fh = reinterpret_cast<std::uintptr_t>(new Listing());
-  if (fuse_reply_open(request, info) != 0) delete &behind_handle<Listing>(info);
+  if (fuse_reply_open(request, info) != 0) delete &fuse::behind_handle<Listing>(info);
 }
 
 // SQLite opens the directory only to sync it, so the cluster is not asked before this.
 void read_directory(fuse_req_t request, fuse_ino_t, std::size_t size, off_t offset,
                     fuse_file_info* info) {
-  auto& names = behind_handle<Listing>(info);
+  auto& names = fuse::behind_handle<Listing>(info);
   if (offset == 0) {
     Result<Listing> listed = files_of(request).directory.list_names();
     if (!listed) return reply_failure(request, "the directory", listed.error());
@@ -245,7 +246,7 @@ void add_name_operations(fuse_lowlevel_ops& operations) {
   operations.opendir = open_directory;
   operations.readdir = read_directory;
   operations.releasedir = [](fuse_req_t request, fuse_ino_t, fuse_file_info* info) {
-    delete &behind_handle<Listing>(info);
+    delete &fuse::behind_handle<Listing>(info);
     fuse_reply_err(request, 0);
   };
   operations.unlink = [](fuse_req_t request, fuse_ino_t, const char* name) {

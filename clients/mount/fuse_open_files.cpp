@@ -24,7 +24,7 @@ ByteLock byte_lock_of(const fuse_file_info& info, const struct flock& given) {
 
 // SQLite would report EIO as a malformed database, which some applications then delete.
 void read_file(fuse_req_t request, fuse_ino_t, std::size_t size, off_t at, fuse_file_info* info) {
-  const auto& file = behind_handle<OpenFile>(info);
+  const auto& file = fuse::behind_handle<OpenFile>(info);
   const Result<std::string> bytes =
       file.database->read(file.part, static_cast<std::uint64_t>(at), size);
   bytes ? fuse_reply_buf(request, bytes->data(), bytes->size()) : fuse_reply_err(request, ESTALE);
@@ -32,7 +32,7 @@ void read_file(fuse_req_t request, fuse_ino_t, std::size_t size, off_t at, fuse_
 
 void write_file(fuse_req_t request, fuse_ino_t, const char* bytes, std::size_t size, off_t at,
                 fuse_file_info* info) {
-  const auto& file = behind_handle<OpenFile>(info);
+  const auto& file = fuse::behind_handle<OpenFile>(info);
   if (file.only_writes) return refuse_write(request);
   const Result<void> written = file.database->write(file.part, info->lock_owner,
                                                     static_cast<std::uint64_t>(at), {bytes, size});
@@ -42,7 +42,7 @@ void write_file(fuse_req_t request, fuse_ino_t, const char* bytes, std::size_t s
 // SQLite never sleeps in the kernel for a lock, so a request that may do so gets EAGAIN too.
 void set_lock(fuse_req_t request, fuse_ino_t inode, fuse_file_info* info, struct flock* wanted,
               int) {
-  const auto& file = behind_handle<OpenFile>(info);
+  const auto& file = fuse::behind_handle<OpenFile>(info);
   const ByteLock lock = byte_lock_of(*info, *wanted);
   // The file stays open until the request is answered.
   const auto serve = [&file, lock](FuseCaller& caller) {
@@ -58,7 +58,7 @@ void set_lock(fuse_req_t request, fuse_ino_t inode, fuse_file_info* info, struct
 }
 
 void get_lock(fuse_req_t request, fuse_ino_t, fuse_file_info* info, struct flock* asked) {
-  const auto& file = behind_handle<OpenFile>(info);
+  const auto& file = fuse::behind_handle<OpenFile>(info);
   struct flock found = {};
   found.l_type = F_UNLCK;
   if (const auto held = file.database->find_conflict(file.part, byte_lock_of(*info, *asked))) {
@@ -78,14 +78,14 @@ void add_file_operations(fuse_lowlevel_ops& operations) {
   operations.setlk = set_lock;
   operations.getlk = get_lock;
   operations.flush = [](fuse_req_t request, fuse_ino_t inode, fuse_file_info* info) {
-    const auto& file = behind_handle<OpenFile>(info);
+    const auto& file = fuse::behind_handle<OpenFile>(info);
     FuseCaller caller(request, inode, file);
     file.database->drop_locks_of_owner(file.part, info->lock_owner, info->fh, caller);
     fuse_reply_err(request, 0);
   };
   // An OFD lock belongs to the open file, and no flush names its owner.
   operations.release = [](fuse_req_t request, fuse_ino_t inode, fuse_file_info* info) {
-    const std::unique_ptr<OpenFile> file(&behind_handle<OpenFile>(info));
+    const std::unique_ptr<OpenFile> file(&fuse::behind_handle<OpenFile>(info));
     FuseCaller caller(request, inode, *file);
     file->database->drop_locks_of_handle(file->part, info->fh, caller);
     fuse_reply_err(request, 0);

@@ -23,7 +23,7 @@ struct MountFlags : ServerFlags {
   std::vector<std::string> databases;
   std::vector<std::string> users;
   std::vector<std::string> command;
-  std::uint32_t lease_ms = mount::kDefaultLease.count();
+  std::uint32_t lease_ms = fuse::kDefaultLease.count();
   bool is_exclusive = false;
   bool is_read_only = false;
   bool has_linearizable_reads = false;
@@ -34,7 +34,7 @@ int run_mount_command(MountFlags& flags) {
                               .cache = flags.cache,
                               .has_linearizable_reads = flags.has_linearizable_reads,
                               .databases = {flags.databases.begin(), flags.databases.end()},
-                              .lease = mount::Millis(flags.lease_ms),
+                              .lease = fuse::Millis(flags.lease_ms),
                               .command = flags.command};
   if (flags.is_exclusive) options.mode = mount::MountMode::exclusive;
   if (flags.is_read_only) options.mode = mount::MountMode::read_only;
@@ -70,7 +70,7 @@ void add_mount_modes(CLI::App& command, MountFlags& flags) {
       ->type_name("MS")
       ->transform(duration_in(DurationUnit::milliseconds))
       ->default_str(std::to_string(flags.lease_ms))
-      ->check(CLI::Range(mount::kShortestLeaseMs, kLongestLeaseMs))
+      ->check(CLI::Range(fuse::kShortestLeaseMs, kLongestLeaseMs))
       ->needs(exclusive);
 }
 

@@ -18,7 +18,7 @@ enum class MountMode : std::uint8_t { shared, read_only, exclusive };
 
 struct MountContext {
   ClusterClient& link;
-  MountLease& lease;
+  fuse::MountLease& lease;
   // See HelperPool::run().
   std::function<Result<void>(const HelperJob&, std::uint64_t bytes)> run_helper;
   const BareDirectory& bare_directory;

@@ -44,7 +44,8 @@ Result<JsonTree> MountDirectory::ask(NodeRequest request) const {
   request.resending = Resending::safe;
   request.is_unwanted = [this] { return !waits_in_outages_ && context_.lease.is_in_outage(); };
   if (!request.is_unwanted()) {
-    const Result<std::string> body = context_.link.send(request, Clock::now() + kPatience);
+    const Result<std::string> body =
+        context_.link.send(request, fuse::Clock::now() + fuse::kPatience);
     if (body) return JsonTree::parse(*body, nullptr, false);
     if (body.error().reason != ErrorReason::cancelled) return fail(body);
   }

@@ -30,7 +30,7 @@ Result<void> MountEntry::refresh() {
 
 // Releasing a lock that nobody holds changes nothing, but requires the permission to write.
 void MountEntry::warn_unless_writable() {
-  constexpr Millis kCheckTime{500};
+  constexpr fuse::Millis kCheckTime{500};
   if (context_.mode != MountMode::shared || has_checked_login_.exchange(true)) return;
   const PageStepHead head{.action = PageAction::release,
                           .mount = context_.lease.owner().mount,
@@ -53,7 +53,7 @@ Result<void> MountEntry::try_to_own() {
   return {};
 }
 
-void MountEntry::disown(Clock::time_point deadline) {
+void MountEntry::disown(fuse::Clock::time_point deadline) {
   if (!is_owned_.exchange(false)) return;
   const Result<void> released = client_.disown(context_.lease.owner().mount, deadline);
   if (released || is_gone(released.error())) return;
@@ -72,7 +72,7 @@ Result<std::shared_ptr<MountedDatabase>> MountEntry::open() {
       return may_pass(error) || error.reason == ErrorReason::database_owned;
     };
     const Result<void> owned =
-        retry_until(Clock::now() + kPatience, kOwnerPause, attempt, may_change);
+        retry_until(fuse::Clock::now() + fuse::kPatience, kOwnerPause, attempt, may_change);
     if (!owned) return fail(owned);
   }
   if (auto fetched = refresh(); !fetched || !file_) return fail(fetched);

@@ -15,7 +15,7 @@
 namespace quorate::mount {
 
 // How often a standby asks whether the owner has stopped.
-inline constexpr Millis kOwnerPause{100};
+inline constexpr fuse::Millis kOwnerPause{100};
 
 class MountEntry {
  public:
@@ -39,7 +39,7 @@ class MountEntry {
   void warn_unless_writable();
   // Makes one attempt to own the database. Error: database_owned.
   Result<void> try_to_own();
-  void disown(Clock::time_point deadline);
+  void disown(fuse::Clock::time_point deadline);
   // An exclusive mount first waits to own it, for kPatience at most.
   Result<std::shared_ptr<MountedDatabase>> open();
 

@@ -8,8 +8,8 @@
 #include <thread>
 #include <utility>
 
+#include "clients/child/leased_command.hpp"
 #include "clients/cpp/client_command.hpp"
-#include "clients/fuse/leased_command.hpp"
 #include "clients/mount/fuse_mount.hpp"
 #include "clients/mount/mount_cache.hpp"
 #include "common/process/service_manager.hpp"
@@ -18,7 +18,7 @@
 namespace quorate::mount {
 namespace {
 
-constexpr Millis kWatchPause{20};
+constexpr fuse::Millis kWatchPause{20};
 constexpr std::chrono::seconds kPrefetchPause{1};
 constexpr std::chrono::seconds kStopTime{2};
 
@@ -124,7 +124,7 @@ class MountProcess {
   // All mounts take them in the order of their names, so no two wait for each other. A standby
   // keeps the named ones in its cache, so that it takes over quickly.
   Result<void> own_all(const std::vector<MountDirectory::Entry>& entries) {
-    Clock::time_point next_prefetch;
+    fuse::Clock::time_point next_prefetch;
     bool is_told = false;
     for (auto next = entries.begin(); next != entries.end();) {
       if (signals_.is_cancelled() || lease_.is_lost()) return fail(lease_has_ended());
@@ -138,11 +138,11 @@ class MountProcess {
       if (!has_owner && !may_pass(error))
         return fail(error.code, (*next)->client().name() + ": " + error.message);
       if (has_owner && !std::exchange(is_told, true)) announce_standby(error);
-      if (has_owner && Clock::now() > next_prefetch && !options_.databases.empty()) {
+      if (has_owner && fuse::Clock::now() > next_prefetch && !options_.databases.empty()) {
         // A failure that lasts will show when the database is opened.
         for (const auto& entry : entries) [[maybe_unused]]
           const auto fetched = entry->prefetch();
-        next_prefetch = Clock::now() + kPrefetchPause;
+        next_prefetch = fuse::Clock::now() + kPrefetchPause;
       }
       std::this_thread::sleep_for(kOwnerPause);
     }
@@ -186,7 +186,7 @@ class MountProcess {
     manager_.report_stopping();
     signals_.set_cancelling(true);
     const std::vector<MountDirectory::Entry> entries = directory_.entries();
-    const Clock::time_point deadline = Clock::now() + kStopTime;
+    const fuse::Clock::time_point deadline = fuse::Clock::now() + kStopTime;
     for (const MountDirectory::Entry& entry : entries) {
       if (const auto database = entry->database()) database->stop(deadline);
     }
@@ -194,11 +194,11 @@ class MountProcess {
     command_.wait(kStopTime);
     if (lease_.is_lost()) return;
     // Each one that is released allows some more time.
-    Clock::time_point latest = Clock::now() + kStopTime;
+    fuse::Clock::time_point latest = fuse::Clock::now() + kStopTime;
     for (const MountDirectory::Entry& entry : entries) {
       entry->disown(latest);
-      if (Clock::now() >= latest) break;
-      latest = Clock::now() + kStopTime;
+      if (fuse::Clock::now() >= latest) break;
+      latest = fuse::Clock::now() + kStopTime;
     }
     lease_.leave();
   }
@@ -207,13 +207,13 @@ class MountProcess {
   const MountOptions options_;
   const ServiceManager& manager_;
   ClusterClient link_;
-  MountLease lease_;
+  fuse::MountLease lease_;
   HelperPool helpers_;
   const BareDirectory bare_directory_;
   const MountContext context_;
   MountDirectory directory_;
   FuseFiles files_;
-  FuseSession fuse_;
+  fuse::FuseSession fuse_;
   child::LeasedCommand command_{signals_};
   std::atomic<bool> is_serving_ = false;
   std::atomic<bool> has_ended_database_ = false;

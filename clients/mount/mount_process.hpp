@@ -22,7 +22,7 @@ struct MountOptions {
   // Empty: all that the login may use.
   std::set<std::string> databases = {};
   std::set<uid_t> users = {};
-  Millis lease = kDefaultLease;
+  fuse::Millis lease = fuse::kDefaultLease;
   // May be empty.
   std::vector<std::string> command = {};
 };

@@ -11,9 +11,9 @@ namespace quorate::mount {
 namespace {
 
 // A read waits for a replica that is older than this, but not for long.
-constexpr Millis kOldReplica{100};
-constexpr Millis kLongestReadWait{250};
-constexpr Millis kLongestCommitWait{5};
+constexpr fuse::Millis kOldReplica{100};
+constexpr fuse::Millis kLongestReadWait{250};
+constexpr fuse::Millis kLongestCommitWait{5};
 
 // A file without a name leaves nothing behind, and no later file of the database can be the same.
 Result<CacheFile> open_unnamed(const std::filesystem::path& path) {
@@ -188,7 +188,7 @@ bool MountedDatabase::wait_to_read(Lock& lock, std::uint64_t owner) {
 
 bool MountedDatabase::wait_until_confirmed(Lock& lock) {
   DatabaseState& state = *state_;
-  const Clock::time_point now = state.read_at = Clock::now();
+  const fuse::Clock::time_point now = state.read_at = fuse::Clock::now();
   const ReadConfirmations::Ticket ticket = state.confirmations.draw(now);
   worker_->wake();
   return state.changed.wait_until(lock, state.confirmations.deadline(now), [&] {
@@ -200,7 +200,7 @@ bool MountedDatabase::wait_until_confirmed(Lock& lock) {
 
 void MountedDatabase::wait_until_current(Lock& lock) {
   DatabaseState& state = *state_;
-  const Clock::time_point now = Clock::now();
+  const fuse::Clock::time_point now = fuse::Clock::now();
   state.read_at = now;
   worker_->keep_running();
   const bool is_owner = state.context.mode == MountMode::exclusive;
@@ -250,7 +250,7 @@ bool MountedDatabase::has_ended() const {
   return state_->ended.has_value();
 }
 
-void MountedDatabase::stop(Clock::time_point deadline) {
+void MountedDatabase::stop(fuse::Clock::time_point deadline) {
   DatabaseState& state = *state_;
   Lock lock(state.mutex);
   state.changed.wait_until(lock, deadline, [&state] { return !state.is_committing; });
@@ -267,12 +267,12 @@ void MountedDatabase::add_to(MountReport& report) const {
   const Lock lock(state_->mutex, std::try_to_lock);
   ++report.databases;
   if (!lock) return;
-  const Clock::time_point now = Clock::now();
+  const fuse::Clock::time_point now = fuse::Clock::now();
   if (state.cluster_lock.is_held(now)) {
     if (report.locks.size() < kMostReportedLocks) report.locks.push_back(state.client.name());
   } else if (state.context.mode != MountMode::exclusive && state.is_being_read(now)) {
     const auto lag = now - state.awaited_since.value_or(state.current_at);
-    const auto lag_ms = static_cast<std::uint32_t>(std::chrono::ceil<Millis>(lag).count());
+    const auto lag_ms = static_cast<std::uint32_t>(std::chrono::ceil<fuse::Millis>(lag).count());
     report.lag_ms = std::max(report.lag_ms, lag_ms);
   }
 }

@@ -53,7 +53,7 @@ class MountedDatabase {
 
   bool has_ended() const;
   // Lets a commit finish until the deadline, and then ends the database.
-  void stop(Clock::time_point deadline);
+  void stop(fuse::Clock::time_point deadline);
   void add_to(MountReport& report) const;
 
  private:

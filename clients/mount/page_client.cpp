@@ -13,9 +13,9 @@ namespace {
 
 // A first attempt is short, so that a node that hangs costs little. Later ones allow for a slow
 // cluster.
-constexpr Backoff<> kAttemptTimes{.first = Millis(2'000), .longest = Millis(8'000)};
+constexpr Backoff<> kAttemptTimes{.first = fuse::Millis(2'000), .longest = fuse::Millis(8'000)};
 // The node's own response to a timeout should arrive first.
-constexpr Millis kTravelTime{500};
+constexpr fuse::Millis kTravelTime{500};
 // Every node writes a commit several times.
 constexpr std::size_t kSlowestBytesPerMs = 4'000;
 
@@ -30,7 +30,8 @@ std::string PageClient::path_of(std::string_view route) const {
   return "/db/" + url_encoded(name_) + std::string(route) + "?id=" + id_;
 }
 
-NodeRequest PageClient::request_with(std::string_view route, std::string body, Millis time) const {
+NodeRequest PageClient::request_with(std::string_view route, std::string body,
+                                     fuse::Millis time) const {
   return {.path = path_of(route) + "&timeout_ms=" + std::to_string(time.count()),
           .body = std::move(body),
           .content_type = "application/octet-stream",
@@ -41,30 +42,31 @@ NodeRequest PageClient::request_with(std::string_view route, std::string body, M
           .waits_for_write_lock = true};
 }
 
-Result<PageReply> PageClient::query(const PageQuery& query, Clock::time_point deadline) const {
-  Millis time = kAttemptTimes.first;
+Result<PageReply> PageClient::query(const PageQuery& query,
+                                    fuse::Clock::time_point deadline) const {
+  fuse::Millis time = kAttemptTimes.first;
   const auto attempt = [&] {
     return link_.try_for_body(request_with("/v1/pages/query", encode(query), time));
   };
   const Result<std::string> reply =
-      retry_until(deadline, kRetryPause, attempt, [&time](const Error& error) {
+      retry_until(deadline, fuse::kRetryPause, attempt, [&time](const Error& error) {
         time = kAttemptTimes.after(time);
         return error.code == ErrorCode::statement_timeout || may_pass(error);
       });
   return reply ? decode_page_reply(*reply) : fail(reply);
 }
 
-Result<PageOutcome> PageClient::try_step(const PageStep& step, Millis time) const {
+Result<PageOutcome> PageClient::try_step(const PageStep& step, fuse::Millis time) const {
   const Result<std::string> outcome =
       link_.try_for_body(request_with("/v1/pages", encode(step), time));
   return outcome ? decode_page_outcome(*outcome) : fail(outcome);
 }
 
 Result<void> PageClient::commit(const PageStepHead& head, const CommitPages& pages) const {
-  const Millis for_size(pages.count * pages.page_bytes / kSlowestBytesPerMs);
-  const Clock::time_point deadline = Clock::now() + kPatience + 2 * for_size;
+  const fuse::Millis for_size(pages.count * pages.page_bytes / kSlowestBytesPerMs);
+  const fuse::Clock::time_point deadline = fuse::Clock::now() + fuse::kPatience + 2 * for_size;
   bool is_in_doubt = false;
-  Millis time = kAttemptTimes.first;
+  fuse::Millis time = kAttemptTimes.first;
   const auto attempt = [&] {
     Result<void> done = try_commit(head, pages, time, time + for_size);
     if (done) return done;
@@ -73,11 +75,11 @@ Result<void> PageClient::commit(const PageStepHead& head, const CommitPages& pag
     time = kAttemptTimes.after(time);
     return done;
   };
-  return retry_until(deadline, kRetryPause, attempt, may_pass);
+  return retry_until(deadline, fuse::kRetryPause, attempt, may_pass);
 }
 
-Result<void> PageClient::try_commit(PageStepHead head, const CommitPages& pages, Millis time,
-                                    Millis last_time) const {
+Result<void> PageClient::try_commit(PageStepHead head, const CommitPages& pages, fuse::Millis time,
+                                    fuse::Millis last_time) const {
   const std::size_t in_part = kPageMessageBytes / pages.page_bytes;
   for (std::size_t first = 0;; first += in_part) {
     const bool is_last = first + in_part >= pages.count;
@@ -108,7 +110,7 @@ Result<void> PageClient::own(const PageOwner& owner) const {
   return owned ? Result<void>() : fail(owned);
 }
 
-Result<void> PageClient::disown(MountId mount, Clock::time_point deadline) const {
+Result<void> PageClient::disown(MountId mount, fuse::Clock::time_point deadline) const {
   const Result<std::string> released =
       link_.send({.method = "DELETE",
                   .path = path_of("/v1/owner") + "&mount=" + database_id_text(mount),

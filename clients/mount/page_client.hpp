@@ -37,22 +37,22 @@ class PageClient {
   const std::string& id() const { return id_; }
 
   // Retries until the deadline.
-  Result<PageReply> query(const PageQuery& query, Clock::time_point deadline) const;
+  Result<PageReply> query(const PageQuery& query, fuse::Clock::time_point deadline) const;
   // Makes one attempt, in which the cluster may take this long.
-  Result<PageOutcome> try_step(const PageStep& step, Millis time) const;
+  Result<PageOutcome> try_step(const PageStep& step, fuse::Millis time) const;
   // Sends a commit in as many parts as it needs, and retries for kPatience, or longer if it is
   // large. If it fails with the outcome `unknown`, it may still happen until it is settled.
   Result<void> commit(const PageStepHead& head, const CommitPages& pages) const;
 
   // Makes one attempt. Error: database_owned, while another mount's lease lasts.
   Result<void> own(const PageOwner& owner) const;
-  Result<void> disown(MountId mount, Clock::time_point deadline) const;
+  Result<void> disown(MountId mount, fuse::Clock::time_point deadline) const;
 
  private:
   std::string path_of(std::string_view route) const;
-  NodeRequest request_with(std::string_view route, std::string body, Millis time) const;
-  Result<void> try_commit(PageStepHead head, const CommitPages& pages, Millis time,
-                          Millis last_time) const;
+  NodeRequest request_with(std::string_view route, std::string body, fuse::Millis time) const;
+  Result<void> try_commit(PageStepHead head, const CommitPages& pages, fuse::Millis time,
+                          fuse::Millis last_time) const;
 
   ClusterClient& link_;
   const std::string name_;

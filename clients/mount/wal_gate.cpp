@@ -10,7 +10,7 @@ namespace quorate::mount {
 namespace {
 
 // A commit that has taken longer may have been answered by a leader without the lock.
-constexpr Millis kUndisturbedCommit{300};
+constexpr fuse::Millis kUndisturbedCommit{300};
 
 Result<void> check_writer(const DatabaseState& state, const LocalWriter& writer) {
   if (writer.refusal) return fail(*writer.refusal);
@@ -25,7 +25,7 @@ Result<void> send_commit(DatabaseState& state, std::unique_lock<std::mutex>& loc
   state.is_committing = true;
   // A step has a time limit.
   state.changed.wait(lock, [&state] { return !state.is_stepping; });
-  const Clock::time_point sent = Clock::now();
+  const fuse::Clock::time_point sent = fuse::Clock::now();
   const ReadConfirmations::Ticket last_read = state.confirmations.last_drawn();
   PageStepHead head = state.step_head(PageAction::commit);
   head.sequence = ++state.sequence;
@@ -45,13 +45,13 @@ Result<void> send_commit(DatabaseState& state, std::unique_lock<std::mutex>& loc
   if (done) {
     state.current_at = sent;
     state.awaited_since.reset();
-    state.confirmations.confirm(last_read, Clock::now());
+    state.confirmations.confirm(last_read, fuse::Clock::now());
   } else if (done.error().outcome == Outcome::unknown && obeys(MountRule::settle_first)) {
     state.unsettled = head.sequence;
   }
   if (done && !head.keeps_lock) {
     state.cluster_lock.forget();
-  } else if (done && Clock::now() < sent + kUndisturbedCommit) {
+  } else if (done && fuse::Clock::now() < sent + kUndisturbedCommit) {
     state.cluster_lock.confirm(sent);
   } else {
     state.cluster_lock.distrust();

@@ -12,11 +12,11 @@ namespace {
 
 // SQLite holds a mutex while it asks for a lock, which stalls the readers of that process. So only
 // its first attempt waits long enough for an election, and its busy handler does the rest.
-constexpr Millis kFirstLockWait{4'000};
-constexpr Millis kLaterLockWait{20};
-constexpr Millis kCheckpointLockWait{200};
+constexpr fuse::Millis kFirstLockWait{4'000};
+constexpr fuse::Millis kLaterLockWait{20};
+constexpr fuse::Millis kCheckpointLockWait{200};
 // Nothing signals that the lease has been renewed, or that a claim has ended.
-constexpr Millis kLeaseTick{20};
+constexpr fuse::Millis kLeaseTick{20};
 
 }  // namespace
 
@@ -38,13 +38,13 @@ Result<bool> WriteLockGate::take(Lock& lock, const ByteLock& wanted, const LockC
   const bool asks_cluster = needs_cluster(owner, caller);
   const bool is_busy = state_.writer && state_.writer->kind != Kind::helper;
   const std::uint64_t published = state_.published;
-  if (const auto asked = Clock::now(); asks_cluster && !is_busy && !has_turn(owner, asked)) {
-    const Millis first =
+  if (const auto asked = fuse::Clock::now(); asks_cluster && !is_busy && !has_turn(owner, asked)) {
+    const fuse::Millis first =
         state_.locks.is_checkpointing(owner) ? kCheckpointLockWait : kFirstLockWait;
     wait_for_turn(lock, owner, std::max(want(asked) + first, asked + kLaterLockWait));
   }
   if (state_.ended) return fail(*state_.ended);
-  const Clock::time_point now = Clock::now();
+  const fuse::Clock::time_point now = fuse::Clock::now();
   const bool may_write = !caller.is_helper() && state_.may_write(now);
   if ((asks_cluster && !may_write && !state_.lock_refusal) || state_.is_committing ||
       !state_.locks.set(Part::shm, wanted)) {
@@ -63,15 +63,15 @@ Result<bool> WriteLockGate::take(Lock& lock, const ByteLock& wanted, const LockC
   return true;
 }
 
-void WriteLockGate::wait_before_retry(Lock& lock, std::uint64_t owner, Millis time) {
-  const Clock::time_point now = Clock::now();
+void WriteLockGate::wait_before_retry(Lock& lock, std::uint64_t owner, fuse::Millis time) {
+  const fuse::Clock::time_point now = fuse::Clock::now();
   if (state_.context.mode != MountMode::shared || !queue_.take_refusal(owner, now) ||
       state_.has_granted_writer() || has_turn(owner, now))
     return;
   wait_for_turn(lock, owner, std::min(want(now) + kFirstLockWait, now + time));
 }
 
-Clock::time_point WriteLockGate::want(Clock::time_point now) {
+fuse::Clock::time_point WriteLockGate::want(fuse::Clock::time_point now) {
   if (now > state_.wanted_until) {
     wanted_since_ = now;
     state_.lock_refusal.reset();
@@ -81,15 +81,16 @@ Clock::time_point WriteLockGate::want(Clock::time_point now) {
   return wanted_since_;
 }
 
-bool WriteLockGate::has_turn(std::uint64_t owner, Clock::time_point now) const {
+bool WriteLockGate::has_turn(std::uint64_t owner, fuse::Clock::time_point now) const {
   return state_.may_write(now) && !queue_.must_yield(owner, now);
 }
 
-void WriteLockGate::wait_for_turn(Lock& lock, std::uint64_t owner, Clock::time_point deadline) {
-  for (Clock::time_point now = Clock::now();
+void WriteLockGate::wait_for_turn(Lock& lock, std::uint64_t owner,
+                                  fuse::Clock::time_point deadline) {
+  for (fuse::Clock::time_point now = fuse::Clock::now();
        now < deadline && !has_turn(owner, now) && !state_.ended && !state_.lock_refusal &&
        !state_.has_granted_writer();
-       now = Clock::now()) {
+       now = fuse::Clock::now()) {
     state_.wanted_until = now + kWantedTime;
     queue_.claim(owner, now, 2 * kLeaseTick);
     state_.changed.wait_until(lock, std::min(deadline, now + kLeaseTick));
@@ -108,7 +109,8 @@ void WriteLockGate::check_writer_is_there(LockCaller& caller, bool has_unlocked)
   if (!state_.writer || state_.locks.has_write_lock(state_.writer->owner)) return;
   if (obeys(MountRule::check_published)) check_published(caller, has_unlocked);
   const bool has_committed = state_.writer->has_committed;
-  if (state_.has_granted_writer()) state_.cluster_lock.end_transaction(Clock::now(), has_committed);
+  if (state_.has_granted_writer())
+    state_.cluster_lock.end_transaction(fuse::Clock::now(), has_committed);
   const bool may_have_failed =
       (!has_unlocked && obeys(MountRule::distrust_dead_writer)) || state_.writer->refusal;
   if (has_committed && !may_have_failed) ++state_.published;

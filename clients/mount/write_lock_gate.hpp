@@ -27,7 +27,7 @@ class WriteLockGate {
   Result<bool> take(Lock& lock, const ByteLock& wanted, const LockCaller& caller);
   // Must come before a read lock. A process that retries a write waits here for up to `time`, so
   // that its snapshot is current when its turn comes.
-  void wait_before_retry(Lock& lock, std::uint64_t owner, Millis time);
+  void wait_before_retry(Lock& lock, std::uint64_t owner, fuse::Millis time);
   // Must follow each other change of a lock in the -shm file,
   void note_lock(const ByteLock& set, LockCaller& caller);
   // and the closing of that file.
@@ -36,16 +36,16 @@ class WriteLockGate {
  private:
   bool needs_cluster(std::uint64_t owner, const LockCaller& caller) const;
   // Notes that an application wants to write, and returns since when.
-  Clock::time_point want(Clock::time_point now);
-  bool has_turn(std::uint64_t owner, Clock::time_point now) const;
-  void wait_for_turn(Lock& lock, std::uint64_t owner, Clock::time_point deadline);
+  fuse::Clock::time_point want(fuse::Clock::time_point now);
+  bool has_turn(std::uint64_t owner, fuse::Clock::time_point now) const;
+  void wait_for_turn(Lock& lock, std::uint64_t owner, fuse::Clock::time_point deadline);
   void check_writer_is_there(LockCaller& caller, bool has_unlocked);
   void check_published(LockCaller& caller, bool has_unlocked);
 
   DatabaseState& state_;
   DatabaseWorker& worker_;
   WriterQueue queue_;
-  Clock::time_point wanted_since_;
+  fuse::Clock::time_point wanted_since_;
   // The last one that has taken the checkpoint lock.
   std::uint64_t checkpointing_thread_ = 0;
   // The first connection builds it, in a recovery.

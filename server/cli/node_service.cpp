@@ -3,7 +3,7 @@
 #include <pwd.h>
 #include <unistd.h>
 
-#include "clients/fuse/child_program.hpp"
+#include "clients/child/child_program.hpp"
 #include "core/storage/file.hpp"
 
 namespace quorate {

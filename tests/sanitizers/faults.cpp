@@ -6,7 +6,7 @@
 #include <thread>
 #include <vector>
 
-#include "clients/fuse/signal_relay.hpp"
+#include "clients/child/signal_relay.hpp"
 
 namespace quorate {
 namespace {

@@ -10,7 +10,7 @@
 #include <iostream>
 #include <string_view>
 
-#include "clients/fuse/command_keeper.hpp"
+#include "clients/child/command_keeper.hpp"
 #include "clients/mount/helper_job.hpp"
 #include "clients/mount/mount_command.hpp"
 #include "clients/volume/cli/run_command.hpp"

@@ -62,7 +62,7 @@ def test_a_misuse_does_not_compile(body, error):
     ("server/new.cpp", "std::mutex mutex_;", False),
 ])
 def test_the_lint_refuses_unchecked_locks(tmp_path, file, line, is_refused):
-    for directory in ("clients/fuse", "clients/volume/tree", "server"):
+    for directory in ("clients/child", "clients/fuse", "clients/volume/tree", "server"):
         (tmp_path / directory).mkdir(parents=True)
     (tmp_path / file).write_text(line + "\n")
     done = run("bash", "-euc", 'source tools/lint.sh; cd "$1"; check_locks', "dev", tmp_path, cwd=ROOT,

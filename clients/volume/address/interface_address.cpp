@@ -5,7 +5,7 @@
 #include <climits>
 #include <cstring>
 
-#include "clients/fuse/owned_descriptor.hpp"
+#include "common/process/owned_descriptor.hpp"
 #include "core/storage/file.hpp"
 
 namespace quorate::volume {

@@ -9,7 +9,7 @@
 #include <cstring>
 #include <set>
 
-#include "clients/fuse/owned_descriptor.hpp"
+#include "common/process/owned_descriptor.hpp"
 #include "core/storage/file.hpp"
 #include "core/util/waiting.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <spdlog/spdlog.h>
 
-#include "clients/fuse/child_program.hpp"
+#include "clients/child/child_program.hpp"
 #include "core/util/backoff.hpp"
 
 namespace quorate::volume {

@@ -21,7 +21,7 @@ Result<void> check_is_last_host(VolumeCall& call, bool has_own_host) {
   if (!hosts) return fail(hosts);
   if (hosts->owner) hosts->standbys.push_back(*hosts->owner);
   for (const LiveHost& host : hosts->standbys) {
-    if (host.host == mount::host_name() && std::exchange(has_own_host, false)) continue;
+    if (host.host == fuse::host_name() && std::exchange(has_own_host, false)) continue;
     return fail(ErrorCode::precondition_failed,
                 "The volume still has a host on " + host.host +
                     ". Leave it there first, without --keep-files.");
@@ -62,7 +62,7 @@ Result<void> leave_volume(VolumeCall& call) {
     if (auto stopped = unit.stop(); !stopped) return stopped;
   }
   const Result<std::filesystem::path> directory =
-      mount::make_mount_point(installed.value_or(call.path));
+      fuse::make_mount_point(installed.value_or(call.path));
   if (!directory) return refuse("A host still runs on " + call.path + ". Stop it first.");
   if (auto lifted = unguard_directory(*directory); !lifted) return lifted;
   if (call.keeps_files) {

@@ -70,7 +70,7 @@ Result<void> replace_present(VolumeCall& call, const FoundVolume& volume, const 
   ApiClient steady;
   steady.continue_from(call.server);
   VolumeFork present(steady, call.name, kBeforeRestore);
-  VolumeHold hold(steady.cluster(), volume.address, mount::Millis(kLongestLeaseMs));
+  VolumeHold hold(steady.cluster(), volume.address, fuse::Millis(kLongestLeaseMs));
   if (auto started = hold.start(kRestoreDirectory); !started) return started;
   PatientLink link(call.server.cluster(), volume.address);
   const Result<VolumeState> taken = take_from_hosts(hold, link, call);

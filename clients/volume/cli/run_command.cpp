@@ -28,7 +28,7 @@ struct RunFlags : ServerFlags {
   std::string cache;
   std::string sync = "commit";
   std::vector<std::string> ports;
-  std::uint32_t lease_ms = mount::kDefaultLease.count();
+  std::uint32_t lease_ms = fuse::kDefaultLease.count();
   bool is_service = false;
   bool is_compose = false;
   volume::ComposeOptions compose;
@@ -78,7 +78,7 @@ std::vector<std::string> arguments_of_service(const RunFlags& flags) {
   for (const std::string& pattern : host.local_patterns) words.push_back("--local=" + pattern);
   if (host.floating_address) words.push_back("--floating-ip=" + host.floating_address->text());
   add(!host.takeover_program.empty(), "--on-takeover=" + host.takeover_program);
-  add(host.lease != mount::kDefaultLease, "--lease-ms=" + std::to_string(flags.lease_ms));
+  add(host.lease != fuse::kDefaultLease, "--lease-ms=" + std::to_string(flags.lease_ms));
   return words;
 }
 
@@ -114,7 +114,7 @@ int run_as_host(RunFlags& flags) {
   volume::HostOptions& options = flags.host;
   options.directory = flags.directory;
   options.cache = flags.cache;
-  options.lease = mount::Millis(flags.lease_ms);
+  options.lease = fuse::Millis(flags.lease_ms);
   options.sync = sync_modes().at(flags.sync);
   if (!check_name_is_mountable(options.name))
     return report_failure("The database main cannot be a volume. Choose another name.");
@@ -247,7 +247,7 @@ void add_run_command(CLI::App& app, std::function<int()>& chosen) {
       ->type_name("MS")
       ->transform(duration_in(DurationUnit::milliseconds))
       ->default_str(std::to_string(flags->lease_ms))
-      ->check(CLI::Range(mount::kShortestLeaseMs, kLongestLeaseMs));
+      ->check(CLI::Range(fuse::kShortestLeaseMs, kLongestLeaseMs));
   command
       .add_option(
           "--cache", flags->cache,

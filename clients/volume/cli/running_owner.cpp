@@ -16,7 +16,7 @@ namespace {
 
 // The host may have a mount namespace of its own, as in a unit with a sandbox.
 bool is_mounted_anywhere(const std::filesystem::path& directory) {
-  if (mount::is_quorate_mount(directory)) return !mount::has_dead_mount(directory);
+  if (fuse::is_quorate_mount(directory)) return !fuse::has_dead_mount(directory);
   std::error_code ignored;
   std::set<std::filesystem::path> seen{std::filesystem::read_symlink("/proc/self/ns/mnt", ignored)};
   for (const std::string& name : names_in("/proc").value_or(std::vector<std::string>())) {
@@ -45,7 +45,7 @@ bool await_running_owner(VolumeCall& call) {
   constexpr std::chrono::milliseconds kOwnerPollPause{50};
   const auto is_ready = [&] {
     const std::optional<LiveHost> owner = find_live_hosts(call).value_or(LiveHosts()).owner;
-    return owner && (owner->host != mount::host_name() || is_mounted_anywhere(owner->directory));
+    return owner && (owner->host != fuse::host_name() || is_mounted_anywhere(owner->directory));
   };
   return poll_until(SteadyTime::clock::now() + kOwnerPatience, kOwnerPollPause,
                     [&] { return call.server.is_cancelled || is_ready(); });

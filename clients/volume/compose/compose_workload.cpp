@@ -5,9 +5,9 @@
 #include <cstdlib>
 #include <utility>
 
-#include "clients/fuse/child_program.hpp"
-#include "clients/fuse/lease_clock.hpp"
-#include "clients/fuse/signal_relay.hpp"
+#include "clients/child/child_program.hpp"
+#include "clients/child/lease_clock.hpp"
+#include "clients/child/signal_relay.hpp"
 #include "clients/volume/compose/project_readiness.hpp"
 #include "clients/volume/compose/project_run.hpp"
 #include "clients/volume/host/directory_guard.hpp"

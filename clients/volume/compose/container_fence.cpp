@@ -8,9 +8,9 @@
 #include <cstdlib>
 #include <utility>
 
-#include "clients/fuse/child_program.hpp"
-#include "clients/fuse/keeper_messages.hpp"
-#include "clients/fuse/lease_clock.hpp"
+#include "clients/child/child_program.hpp"
+#include "clients/child/keeper_messages.hpp"
+#include "clients/child/lease_clock.hpp"
 #include "clients/volume/compose/container_cgroups.hpp"
 #include "core/storage/file.hpp"
 #include "core/util/waiting.hpp"

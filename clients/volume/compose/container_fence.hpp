@@ -8,7 +8,7 @@
 #include <chrono>
 #include <string>
 
-#include "clients/fuse/owned_descriptor.hpp"
+#include "common/process/owned_descriptor.hpp"
 #include "core/util/error.hpp"
 
 namespace quorate::volume {

@@ -3,8 +3,8 @@
 #include <spdlog/spdlog.h>
 #include <sys/stat.h>
 
+#include "clients/child/child_program.hpp"
 #include "clients/cpp/api_client.hpp"
-#include "clients/fuse/child_program.hpp"
 #include "clients/fuse/mount_point.hpp"
 #include "clients/volume/compose/containers.hpp"
 #include "clients/volume/copy/originals.hpp"
@@ -120,7 +120,7 @@ Result<void> remove_docker_volume(const std::string& name) {
 Result<void> clear_bound_volume(const ProjectDirectory& directory, const DockerVolume& volume,
                                 const std::string& key) {
   const Result<void> removed = remove_docker_volume(volume.name);
-  if (removed || !mount::has_dead_mount(volume.files)) return {};
+  if (removed || !fuse::has_dead_mount(volume.files)) return {};
   spdlog::info("Mounting the Docker volume {} again. {}", volume.name, removed.error().message);
   const std::filesystem::path below = std::filesystem::path(kVolumesDirectory) / key;
   if (auto made = create_directory_of_volume(directory, below); !made) return made;

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <sstream>
 
-#include "clients/fuse/child_program.hpp"
+#include "clients/child/child_program.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -7,7 +7,7 @@
 #include <tuple>
 #include <utility>
 
-#include "clients/fuse/lease_clock.hpp"
+#include "clients/child/lease_clock.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -15,14 +15,14 @@
 namespace quorate::volume {
 namespace {
 
-constexpr mount::Millis kImportTakePause{200};
+constexpr fuse::Millis kImportTakePause{200};
 
 // Waits out the lease of an import that was killed.
 Result<void> take_for_import(VolumeHold& hold, const FoundVolume& volume) {
   Result<VolumeState> state;
   const PageOwner& former = volume.state.owner;
   if (former.mount != 0) spdlog::info("Waiting for the earlier import on {} to end.", former.host);
-  poll_until(end_of_patience() + mount::Millis(former.lease_ms), kImportTakePause, [&] {
+  poll_until(end_of_patience() + fuse::Millis(former.lease_ms), kImportTakePause, [&] {
     state = hold.try_take();
     return !state || !state->is_importing || hold.owns(*state);
   });

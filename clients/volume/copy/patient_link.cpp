@@ -8,14 +8,14 @@ namespace {
 
 template <typename Attempt>
 auto with_patience(const Attempt& attempt) {
-  return retry_until(end_of_patience(), mount::kRetryPause, attempt,
+  return retry_until(end_of_patience(), fuse::kRetryPause, attempt,
                      [](const Error& error) { return !is_final(error); });
 }
 
 }  // namespace
 
 SteadyTime end_of_patience() {
-  return SteadyTime::clock::now() + mount::kPatience;
+  return SteadyTime::clock::now() + fuse::kPatience;
 }
 
 Result<VolumeReply> PatientLink::query(const VolumeQuery& query) {

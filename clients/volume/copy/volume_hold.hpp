@@ -12,7 +12,7 @@ namespace quorate::volume {
 
 class VolumeHold {
  public:
-  VolumeHold(const ClusterClient& cluster, const VolumeAddress& address, mount::Millis lease)
+  VolumeHold(const ClusterClient& cluster, const VolumeAddress& address, fuse::Millis lease)
       : cluster_(cluster), link_(cluster, address), lease_(cluster_, lease) {}
   // Releases the volume. If that fails, the lease runs out.
   ~VolumeHold();
@@ -32,7 +32,7 @@ class VolumeHold {
   PatientLink link_;
   std::atomic<bool> has_taken_ = false;
   bool is_abandoned_ = false;
-  mount::MountLease lease_;
+  fuse::MountLease lease_;
 };
 
 }  // namespace quorate::volume

@@ -11,7 +11,7 @@ namespace quorate::volume {
 namespace {
 
 Result<void> set_immutable(const std::filesystem::path& directory, bool is_immutable) {
-  mount::remove_dead_mount(directory);
+  fuse::remove_dead_mount(directory);
   const File file(directory, O_RDONLY | O_DIRECTORY);
   if (!file.is_open()) return file_error("open", directory);
   int flags = 0;

@@ -29,7 +29,7 @@ struct HostOptions {
   std::filesystem::path directory = {};
   // Empty for one in the user's cache directory.
   std::filesystem::path cache = {};
-  mount::Millis lease = mount::kDefaultLease;
+  fuse::Millis lease = fuse::kDefaultLease;
   bool imports = false;
   // See ImportOptions.
   std::function<Result<void>(const std::filesystem::path& directory, const ClaimImport& claim)>
@@ -50,7 +50,7 @@ struct HostOptions {
   FailureStreak failures = {};
   std::shared_ptr<ExitLog> exits = std::make_shared<ExitLog>();
   // See OwnerWatch::Link.
-  mount::Millis stays_stuck_until{0};
+  fuse::Millis stays_stuck_until{0};
 };
 
 }  // namespace quorate::volume

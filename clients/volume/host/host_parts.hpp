@@ -8,7 +8,7 @@ namespace quorate::volume {
 // They outlive those that use them. The lease is started, and must not be relied on.
 struct HostParts {
   VolumeLink& link;
-  const mount::MountLease& lease;
+  const fuse::MountLease& lease;
   HostedApplication& application;
 };
 
@@ -17,7 +17,7 @@ inline bool release_volume(const HostParts& host) {
   constexpr std::chrono::seconds kMaxReleaseTime{2};
   if (!host.lease.is_valid()) return false;
   const Result<StepOutcome> released = retry_until(
-      mount::Clock::now() + kMaxReleaseTime, mount::kRetryPause,
+      fuse::Clock::now() + kMaxReleaseTime, fuse::kRetryPause,
       [&host] { return host.link.try_step({ReleaseStep{.mount = host.lease.owner().mount}}); },
       [](const Error& error) { return !is_final(error); });
   return released && released->verdict == StepOutcome::Verdict::done;

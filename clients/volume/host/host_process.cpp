@@ -75,12 +75,12 @@ class HostProcess {
   // Otherwise, a single failure much later would get the longest pause.
   void forget_mended_failures() {
     constexpr std::chrono::seconds kMendedCheckPause{2};
-    if (options_.failures.count() == 0 || mount::Clock::now() < mended_check_due_) return;
+    if (options_.failures.count() == 0 || fuse::Clock::now() < mended_check_due_) return;
     if (has_sound_application(cluster_, link_->address())) {
       spdlog::info("The command works on another host, so its failures here no longer count.");
       options_.failures = {};
     }
-    mended_check_due_ = mount::Clock::now() + kMendedCheckPause;
+    mended_check_due_ = fuse::Clock::now() + kMendedCheckPause;
   }
 
   OwnerNote note() const { return {cache_, options_.name}; }
@@ -113,7 +113,7 @@ class HostProcess {
   }
 
   Result<void> open() {
-    const SteadyTime started_at = mount::Clock::now();
+    const SteadyTime started_at = fuse::Clock::now();
     const VolumeOpening opening(options_, cluster_, application_);
     if (auto held = hold_workload(); !held) return held;
     if (auto free = opening.check_address(); !free) return free;
@@ -144,7 +144,7 @@ class HostProcess {
   HostParts parts() { return {.link = *link_, .lease = lease_, .application = application_}; }
 
   MountReport describe() const {
-    constexpr mount::Millis kMaxLag(std::numeric_limits<std::uint32_t>::max());
+    constexpr fuse::Millis kMaxLag(std::numeric_limits<std::uint32_t>::max());
     MountReport report{.directory = options_.directory, .mode = "exclusive", .databases = 1};
     report.volume = link_->address().id;
     const bool is_owner = is_owner_;
@@ -160,10 +160,10 @@ class HostProcess {
             .state = ApplicationReport::State::exited, .exit_code = EXIT_FAILURE, .failures = 1};
     }
     report.is_cache_full = space_->is_full();
-    mount::Millis lag = is_owner ? watch_->stalled_for() : standby_->lag();
+    fuse::Millis lag = is_owner ? watch_->stalled_for() : standby_->lag();
     if (has_ownership_) {
-      lag = std::max(
-          {lag, ownership_->waiting_for(), cache_.pace->crawling_for(mount::Clock::now())});
+      lag =
+          std::max({lag, ownership_->waiting_for(), cache_.pace->crawling_for(fuse::Clock::now())});
     }
     report.lag_ms = static_cast<std::uint32_t>(std::min(lag, kMaxLag).count());
     return report;
@@ -176,7 +176,7 @@ class HostProcess {
   LocalApplication application_{options_, workload_,
                                 [this] { return can_be_succeeded().value_or(false); }};
   ClusterClient cluster_{*server_.nodes(), server_.options.authorization, signals_.is_cancelled()};
-  mount::MountLease lease_{cluster_, options_.lease};
+  fuse::MountLease lease_{cluster_, options_.lease};
   VolumeCache cache_;
   std::optional<ClusterVolume> link_;
   std::unique_ptr<Follower> follower_;

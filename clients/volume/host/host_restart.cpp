@@ -6,8 +6,8 @@
 #include <array>
 #include <cstdlib>
 
-#include "clients/fuse/exec_arguments.hpp"
-#include "clients/fuse/signal_relay.hpp"
+#include "clients/child/exec_arguments.hpp"
+#include "clients/child/signal_relay.hpp"
 #include "core/storage/file.hpp"
 #include "core/util/whole_number.hpp"
 
@@ -22,7 +22,7 @@ struct RestartHead {
   bool is_of_root = false;
   bool keeps_members = false;
   FailureStreak failures = {};
-  mount::Millis stays_stuck_until{0};
+  fuse::Millis stays_stuck_until{0};
 };
 
 // Each exit follows the texts, as its time, its code, a space, its cause and a NUL.

@@ -4,9 +4,9 @@
 
 #include <cstdlib>
 
-#include "clients/fuse/child_program.hpp"
+#include "clients/child/child_program.hpp"
+#include "clients/child/process_freezer.hpp"
 #include "clients/fuse/mount_point.hpp"
-#include "clients/fuse/process_freezer.hpp"
 #include "clients/volume/copy/mode_without_acl.hpp"
 #include "clients/volume/host/volume_opening.hpp"
 #include "clients/volume/kernel/outdated_files.hpp"
@@ -34,7 +34,7 @@ Result<void> inherit_access(VolumeTree& tree, const std::filesystem::path& direc
     return {};
   StatusChange change{.mode = S_IRWXU};
   if (struct stat bare{};
-      !mount::has_dead_mount(directory) && ::stat(directory.c_str(), &bare) == 0) {
+      !fuse::has_dead_mount(directory) && ::stat(directory.c_str(), &bare) == 0) {
     change = {.mode = mode_without_acl(directory, bare.st_mode),
               .user = bare.st_uid,
               .group = bare.st_gid};
@@ -72,9 +72,9 @@ bool LocalApplication::poll_stop_request() {
   } else {
     child::reap_other_children();
   }
-  if (mount::Clock::now() >= next_report_) {
+  if (fuse::Clock::now() >= next_report_) {
     manager_.report_status(status_);
-    next_report_ = mount::Clock::now() + kWatchdogPause;
+    next_report_ = fuse::Clock::now() + kWatchdogPause;
   }
   return signals_.is_stop_requested() || signals_.has_relayed_stop();
 }
@@ -163,7 +163,7 @@ Result<void> LocalApplication::write_back() {
   if (calls_ && !calls_->mirrors().catch_up())
     return fail(ErrorCode::io_error, "The last commits of a WAL cannot be stored.");
   if (!mappings_ || mount_.has_ended()) return {};
-  return mappings_->finish(mount::Clock::now() + kMaxWriteBackTime);
+  return mappings_->finish(fuse::Clock::now() + kMaxWriteBackTime);
 }
 
 bool LocalApplication::has_responses() {
@@ -181,7 +181,7 @@ void LocalApplication::keep_responses() {
 void LocalApplication::deliver_responses() {
   if (!keeps_responses_) return;
   announce("The volume is free. Delivering the last responses.");
-  poll_until(mount::Clock::now() + stop_timeout(), kDeliveryPause, [this] {
+  poll_until(fuse::Clock::now() + stop_timeout(), kDeliveryPause, [this] {
     poll_stop_request();
     return !has_responses();
   });
@@ -209,7 +209,7 @@ void LocalApplication::prepare_exit(bool is_orderly) {
   manager_.report_stopping();
   if (!is_orderly) return;
   if (!is_mounted_) {
-    mount::remove_dead_mount(options_.directory);
+    fuse::remove_dead_mount(options_.directory);
   } else if (workload_ == nullptr) {
     mount_.unmount();
   }

@@ -4,7 +4,7 @@
 // Threads: the main thread. It lives as long as the process.
 #pragma once
 
-#include "clients/fuse/leased_command.hpp"
+#include "clients/child/leased_command.hpp"
 #include "clients/volume/address/floating_address.hpp"
 #include "clients/volume/address/takeover_program.hpp"
 #include "clients/volume/host/host_options.hpp"

@@ -5,28 +5,28 @@
 #include <algorithm>
 #include <utility>
 
-#include "clients/fuse/lease_clock.hpp"
+#include "clients/child/lease_clock.hpp"
 #include "clients/volume/tree/change_outbox.hpp"
 #include "core/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
 namespace {
 
-constexpr mount::Millis kOwnerCheckPause{100};
-constexpr mount::Millis kTreeVisitPause{500};
-constexpr mount::Millis kSuccessorCheckPause{1'000};
-constexpr mount::Millis kMinReportedStall{1'000};
+constexpr fuse::Millis kOwnerCheckPause{100};
+constexpr fuse::Millis kTreeVisitPause{500};
+constexpr fuse::Millis kSuccessorCheckPause{1'000};
+constexpr fuse::Millis kMinReportedStall{1'000};
 // A busy disk can take seconds for one call. The default lease adds 4 s.
-constexpr mount::Millis kMaxOwnerStall{8'000};
+constexpr fuse::Millis kMaxOwnerStall{8'000};
 // They take 7 s for a small commit, and 15 s for the largest.
 constexpr unsigned kMaxStuckAttempts = 2;
-constexpr mount::Millis kStuckStayTime{60'000};
+constexpr fuse::Millis kStuckStayTime{60'000};
 // A report is due every 400 ms.
-constexpr mount::Millis kMaxReportGap{1'500};
+constexpr fuse::Millis kMaxReportGap{1'500};
 
 }  // namespace
 
-OwnerWatch::OwnerWatch(mount::MountLease& lease, StallWatch& rounds, Link link,
+OwnerWatch::OwnerWatch(fuse::MountLease& lease, StallWatch& rounds, Link link,
                        FindSuccessor has_successor)
     : lease_(lease),
       rounds_(rounds),
@@ -39,14 +39,14 @@ void OwnerWatch::follow(VolumeTree& tree) {
   tree_visitor_ = repeat_in_background([this, &tree](const std::stop_token&) {
     tree.outbox().latest_batch();
     tree_watch_.beat();
-    return mount::Clock::now() + kTreeVisitPause;
+    return fuse::Clock::now() + kTreeVisitPause;
   });
   has_tree_ = true;
 }
 
-mount::Millis OwnerWatch::stalled_for() const {
-  const mount::Millis silence(std::max(rounds_.silence_us(), tree_watch_.silence_us()) / 1'000);
-  return silence < kMinReportedStall ? mount::Millis(0) : silence;
+fuse::Millis OwnerWatch::stalled_for() const {
+  const fuse::Millis silence(std::max(rounds_.silence_us(), tree_watch_.silence_us()) / 1'000);
+  return silence < kMinReportedStall ? fuse::Millis(0) : silence;
 }
 
 bool OwnerWatch::is_link_stuck(SteadyTime now) {
@@ -57,7 +57,7 @@ bool OwnerWatch::is_link_stuck(SteadyTime now) {
 }
 
 SteadyTime OwnerWatch::check() {
-  const SteadyTime now = mount::Clock::now();
+  const SteadyTime now = fuse::Clock::now();
   const std::int64_t now_us =
       std::chrono::floor<std::chrono::microseconds>(now.time_since_epoch()).count();
   rounds_.check(now_us);

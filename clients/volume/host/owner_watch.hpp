@@ -26,30 +26,30 @@ class OwnerWatch {
     StuckSteps& steps;
     // By since_boot(). A host that has just left the volume for this reason keeps it until then,
     // since the others seem to fare no better.
-    mount::Millis stays_until{0};
+    fuse::Millis stays_until{0};
   };
 
   // The references outlive it. The main thread beats `rounds` in each round of every wait.
-  OwnerWatch(mount::MountLease& lease, StallWatch& rounds, Link link, FindSuccessor has_successor);
+  OwnerWatch(fuse::MountLease& lease, StallWatch& rounds, Link link, FindSuccessor has_successor);
 
   // The tree outlives it.
   void follow(VolumeTree& tree);
   // 0 unless it is a second or more.
-  mount::Millis stalled_for() const;
+  fuse::Millis stalled_for() const;
   // For the Link of this host's next ownership.
-  mount::Millis stays_stuck_until() const { return stays_stuck_until_; }
+  fuse::Millis stays_stuck_until() const { return stays_stuck_until_; }
 
  private:
   SteadyTime check();
   bool is_link_stuck(SteadyTime now);
 
-  mount::MountLease& lease_;
+  fuse::MountLease& lease_;
   StallWatch& rounds_;
   const Link link_;
   const FindSuccessor has_successor_;
   StallWatch tree_watch_;
   std::atomic<bool> has_tree_ = false;
-  std::atomic<mount::Millis> stays_stuck_until_ = link_.stays_until;
+  std::atomic<fuse::Millis> stays_stuck_until_ = link_.stays_until;
   // Only the checking thread uses these.
   SteadyTime successor_check_due_;
   SteadyTime withheld_at_;

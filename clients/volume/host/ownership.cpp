@@ -10,13 +10,13 @@
 namespace quorate::volume {
 namespace {
 
-constexpr mount::Millis kSupervisionPause{20};
-constexpr mount::Millis kTransitionPause{5};
+constexpr fuse::Millis kSupervisionPause{20};
+constexpr fuse::Millis kTransitionPause{5};
 // For each step of an orderly end.
 constexpr std::chrono::seconds kMaxFlushTime{30};
 // A frozen command cannot answer a request to stop.
 constexpr std::chrono::seconds kMaxFrozenStopTime{8};
-constexpr mount::Millis kMaxDrainTime{400};
+constexpr fuse::Millis kMaxDrainTime{400};
 
 }  // namespace
 
@@ -58,7 +58,7 @@ Result<OwnershipEnd> Ownership::serve() {
     return fail(valid);
   if (host_.application.poll_stop_request()) return OwnershipEnd();
   const auto time_left = [this] {
-    return obeys(VolumeRule::freeze_in_time) ? permit_.time_left() : mount::Millis(kLongestLeaseMs);
+    return obeys(VolumeRule::freeze_in_time) ? permit_.time_left() : fuse::Millis(kLongestLeaseMs);
   };
   const ResponseGate gate(*shipper_, permit_);
   if (auto started = host_.application.start(*tree_, *shipper_, gate, time_left); !started)
@@ -85,8 +85,8 @@ Result<OwnershipEnd> Ownership::supervise() {
     if (!kill_at && shipper_->state().is_move_requested) {
       host_.application.announce("Leaving the volume, for a move or a restore.");
       host_.application.terminate();
-      kill_at = mount::Clock::now() + host_.application.stop_timeout();
-    } else if (kill_at && mount::Clock::now() >= *kill_at) {
+      kill_at = fuse::Clock::now() + host_.application.stop_timeout();
+    } else if (kill_at && fuse::Clock::now() >= *kill_at) {
       warn_of_kill(host_.application.stop_timeout());
       break;
     }
@@ -96,7 +96,7 @@ Result<OwnershipEnd> Ownership::supervise() {
 
 Result<void> Ownership::flush() {
   HostedApplication& application = host_.application;
-  const auto deadline = [] { return mount::Clock::now() + kMaxFlushTime; };
+  const auto deadline = [] { return fuse::Clock::now() + kMaxFlushTime; };
   application.kill();
   if (!obeys(VolumeRule::ship_before_release)) return {};
   if (auto gone = wait_until(deadline(), [&] { return application.is_gone(); }); !gone) return gone;
@@ -111,7 +111,7 @@ Result<void> Ownership::flush() {
   if (auto sent = wait_until(deadline(), [&] { return shipper_->wait_for(ticket, {}); }); !sent)
     return sent;
   [[maybe_unused]] const Result<void> drained =
-      wait_until(mount::Clock::now() + kMaxDrainTime, [&] { return !application.has_responses(); });
+      wait_until(fuse::Clock::now() + kMaxDrainTime, [&] { return !application.has_responses(); });
   if (written && permit_.is_valid()) application.keep_responses();
   return written;
 }
@@ -126,7 +126,7 @@ void Ownership::abandon() {
 Result<void> Ownership::tend() {
   if (const std::optional<ShippingFailure> failed = failure()) return fail(failed->error);
   permit_.update(host_.lease, *shipper_);
-  const SteadyTime now = mount::Clock::now();
+  const SteadyTime now = fuse::Clock::now();
   if (!host_.application.poll_stop_request() || permit_.is_valid()) {
     give_up_at_.reset();
   } else if (!give_up_at_) {

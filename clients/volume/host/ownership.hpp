@@ -33,7 +33,7 @@ class Ownership {
   // As the cluster has last confirmed it.
   VolumeState state() const { return shipper_->state(); }
   // Any thread may call it. See Shipper::waiting_for().
-  mount::Millis waiting_for() const { return shipper_->waiting_for(); }
+  fuse::Millis waiting_for() const { return shipper_->waiting_for(); }
 
  private:
   Result<OwnershipEnd> serve();

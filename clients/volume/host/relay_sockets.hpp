@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "clients/fuse/owned_descriptor.hpp"
+#include "common/process/owned_descriptor.hpp"
 #include "core/util/error.hpp"
 
 namespace quorate::volume {

@@ -2,12 +2,12 @@
 
 #include <utility>
 
-#include "clients/fuse/lease_clock.hpp"
+#include "clients/child/lease_clock.hpp"
 #include "core/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
 
-void RunPermit::update(const mount::MountLease& lease, Shipper& shipper) {
+void RunPermit::update(const fuse::MountLease& lease, Shipper& shipper) {
   // The clock is read last, so that a pause in between counts as a lapse.
   const auto former_end = std::exchange(lease_end_, lease.valid_until());
   const auto now = child::since_boot();

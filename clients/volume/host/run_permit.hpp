@@ -18,7 +18,7 @@ namespace quorate::volume {
 class RunPermit {
  public:
   // Call it many times per lease.
-  void update(const mount::MountLease& lease, Shipper& shipper);
+  void update(const fuse::MountLease& lease, Shipper& shipper);
   // Ends it for good.
   void revoke() { is_revoked_ = true; }
 

@@ -8,15 +8,15 @@
 namespace quorate::volume {
 namespace {
 
-constexpr mount::Millis kStandbyPause{125};
+constexpr fuse::Millis kStandbyPause{125};
 // Each round costs the leader two reads, so those of an idle volume are further apart.
-constexpr mount::Millis kIdleStandbyPause{750};
-constexpr mount::Millis kIdleTime{3'000};
-constexpr mount::Millis kYieldTime{5'000};
+constexpr fuse::Millis kIdleStandbyPause{750};
+constexpr fuse::Millis kIdleTime{3'000};
+constexpr fuse::Millis kYieldTime{5'000};
 // After this long without the cluster, the shortest lease may have lapsed through no fault of its
 // owner, who then gets some time to renew it.
-constexpr mount::Millis kOutageTime{1'200};
-constexpr mount::Millis kGraceTime{3'000};
+constexpr fuse::Millis kOutageTime{1'200};
+constexpr fuse::Millis kGraceTime{3'000};
 
 }  // namespace
 
@@ -26,8 +26,8 @@ Standby::Standby(HostParts host, Follower& follower, const StandbyOptions& optio
       check_host_(options.check_host),
       holds_back_(options.holds_back),
       checked_at_(options.started_at),
-      yields_until_(options.yields ? mount::Clock::now() + kYieldTime : SteadyTime()),
-      due_at_(mount::Clock::now() + kStandbyPause) {}
+      yields_until_(options.yields ? fuse::Clock::now() + kYieldTime : SteadyTime()),
+      due_at_(fuse::Clock::now() + kStandbyPause) {}
 
 Result<bool> Standby::wait_for_volume() {
   while (!host_.application.poll_stop_request()) {
@@ -41,8 +41,8 @@ Result<bool> Standby::wait_for_volume() {
       continue;
     }
     const VolumeState state = follower_.progress().state;
-    const mount::Millis pause = pause_after(state);
-    due_at_ = mount::Clock::now() + pause;
+    const fuse::Millis pause = pause_after(state);
+    due_at_ = fuse::Clock::now() + pause;
     // This also finds a takeover whose response was lost.
     if (state.owner.mount == host_.lease.owner().mount) {
       if (!state.is_importing) return true;
@@ -52,34 +52,34 @@ Result<bool> Standby::wait_for_volume() {
     if (!is_taken || (*is_taken && !obeys(VolumeRule::catch_up_first))) return is_taken;
     if (*is_taken) continue;
     announce(state);
-    poll_until(mount::Clock::now() + pause, kStandbyPause,
+    poll_until(fuse::Clock::now() + pause, kStandbyPause,
                [this] { return host_.application.poll_stop_request(); });
   }
   return false;
 }
 
-mount::Millis Standby::pause_after(const VolumeState& state) {
-  const SteadyTime now = mount::Clock::now();
+fuse::Millis Standby::pause_after(const VolumeState& state) {
+  const SteadyTime now = fuse::Clock::now();
   if (std::exchange(version_, state.version) != state.version || state.owner.mount == 0 ||
       state.is_move_requested || now < grace_until_)
     busy_at_ = now;
   return now < busy_at_ + kIdleTime ? kStandbyPause : kIdleStandbyPause;
 }
 
-mount::Millis Standby::lag() const {
+fuse::Millis Standby::lag() const {
   const SteadyTime due = due_at_;
-  return std::max(std::chrono::floor<mount::Millis>(mount::Clock::now() - due), mount::Millis(0));
+  return std::max(std::chrono::floor<fuse::Millis>(fuse::Clock::now() - due), fuse::Millis(0));
 }
 
 Result<bool> Standby::try_to_take(const VolumeState& state) {
   if (state.is_importing || !host_.lease.is_valid()) return false;
-  if (state.owner.mount == 0) return mount::Clock::now() < yields_until_ ? false : send_take(false);
+  if (state.owner.mount == 0) return fuse::Clock::now() < yields_until_ ? false : send_take(false);
   yields_until_ = {};
   // A real attempt could wait out an outage in a paused node, and get there before the owner.
   const Result<bool> has_lapsed = send_take(true);
   if (!has_lapsed || !*has_lapsed) return has_lapsed;
   note_outage();
-  return mount::Clock::now() < grace_until_ ? false : send_take(false);
+  return fuse::Clock::now() < grace_until_ ? false : send_take(false);
 }
 
 Result<bool> Standby::send_take(bool is_probe) {
@@ -92,7 +92,7 @@ Result<bool> Standby::send_take(bool is_probe) {
 }
 
 void Standby::note_outage() {
-  const SteadyTime now = mount::Clock::now();
+  const SteadyTime now = fuse::Clock::now();
   if (now > std::min(checked_at_, host_.lease.heard_at()) + kOutageTime)
     grace_until_ = now + kGraceTime;
   checked_at_ = now;

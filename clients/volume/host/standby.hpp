@@ -13,7 +13,7 @@ struct StandbyOptions {
   // This host has just moved the volume away, so another one may go first.
   bool yields = false;
   // When the host first tried to reach the cluster.
-  SteadyTime started_at = mount::Clock::now();
+  SteadyTime started_at = fuse::Clock::now();
   // Called in each round. An error means that this host could not take over, and ends the wait.
   std::function<Result<void>()> check_host = [] { return Result<void>(); };
   // Called before each attempt. It returns true to leave the volume to another standby.
@@ -30,12 +30,12 @@ class Standby {
   // Whether it has tried to take the volume. A host that gives up must then release it.
   bool may_own() const { return may_own_; }
   // For how long the cache has not been known to be current.
-  mount::Millis lag() const;
+  fuse::Millis lag() const;
 
  private:
   Result<bool> try_to_take(const VolumeState& state);
   Result<bool> send_take(bool is_probe);
-  mount::Millis pause_after(const VolumeState& state);
+  fuse::Millis pause_after(const VolumeState& state);
   void note_outage();
   void announce(const VolumeState& state);
 
@@ -51,7 +51,7 @@ class Standby {
   std::atomic<SteadyTime> due_at_;
   // The volume's, at the last round, and when it was last seen to change.
   std::uint64_t version_ = 0;
-  SteadyTime busy_at_ = mount::Clock::now();
+  SteadyTime busy_at_ = fuse::Clock::now();
   bool may_own_ = false;
   bool has_announced_ = false;
 };

@@ -5,8 +5,8 @@
 #include <cstdlib>
 #include <utility>
 
-#include "clients/fuse/lease_clock.hpp"
-#include "clients/fuse/process_tree.hpp"
+#include "clients/child/lease_clock.hpp"
+#include "clients/child/process_tree.hpp"
 
 namespace quorate::volume {
 namespace {

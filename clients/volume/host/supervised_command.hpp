@@ -5,7 +5,7 @@
 #include <memory>
 #include <optional>
 
-#include "clients/fuse/leased_command.hpp"
+#include "clients/child/leased_command.hpp"
 #include "clients/volume/host/health_check.hpp"
 #include "clients/volume/host/host_options.hpp"
 #include "clients/volume/host/hosted_application.hpp"

@@ -15,7 +15,7 @@
 namespace quorate::volume {
 namespace {
 
-constexpr mount::Millis kOpeningPause{250};
+constexpr fuse::Millis kOpeningPause{250};
 constexpr std::chrono::seconds kOpeningAttemptTime{2};
 // Another host may have made the database a volume between two requests.
 constexpr std::chrono::seconds kMaxCreationTime{10};
@@ -25,7 +25,7 @@ constexpr const char* kHeldVolumeFile = "held-volume";
 }  // namespace
 
 Result<bool> hides_files(const std::filesystem::path& directory) {
-  return mount::has_dead_mount(directory) ? false : has_files(directory);
+  return fuse::has_dead_mount(directory) ? false : has_files(directory);
 }
 
 ImportOptions import_options_of(const HostOptions& options) {
@@ -65,7 +65,7 @@ Result<void> VolumeOpening::import_files(ApiClient& server) const {
   const std::jthread watch = repeat_in_background([this](const std::stop_token&) {
     if (application_.poll_stop_request())
       std::_Exit(report_failure("The import was interrupted. Run the same command to repeat it."));
-    return mount::Clock::now() + kOpeningPause;
+    return fuse::Clock::now() + kOpeningPause;
   });
   return import_directory(server, import_options_of(options_));
 }
@@ -97,7 +97,7 @@ Result<void> VolumeOpening::keep_newer_files(const OwnerNote& note,
   std::atomic<bool> is_cancelled = false;
   const std::jthread watch = repeat_in_background([&](const std::stop_token&) {
     is_cancelled = application_.poll_stop_request();
-    return mount::Clock::now() + kOpeningPause;
+    return fuse::Clock::now() + kOpeningPause;
   });
   return volume::keep_newer_files(note, state, is_cancelled);
 }
@@ -115,7 +115,7 @@ Result<void> VolumeOpening::persist(const std::function<Result<void>()>& attempt
 Result<FoundVolume> VolumeOpening::find(bool may_create) const {
   FoundVolume volume;
   const Result<void> found = persist([&]() -> Result<void> {
-    const SteadyTime deadline = mount::Clock::now() + kOpeningAttemptTime;
+    const SteadyTime deadline = fuse::Clock::now() + kOpeningAttemptTime;
     Result<FoundVolume> attempt = may_create
                                       ? find_or_create_volume(cluster_, options_.name, {}, deadline)
                                       : find_volume(cluster_, options_.name, deadline);
@@ -139,15 +139,15 @@ bool VolumeOpening::has_tables() const {
 
 // An application that started on an empty volume would keep the host with the files from importing.
 Result<FoundVolume> VolumeOpening::wait_for_import() const {
-  SteadyTime missing_at = mount::Clock::now();
+  SteadyTime missing_at = fuse::Clock::now();
   const auto may_appear = [&](const Error& error) {
     if (application_.poll_stop_request()) return false;
     if (error.reason == ErrorReason::not_a_volume) {
-      if (has_tables()) return mount::Clock::now() < missing_at + kMaxCreationTime;
+      if (has_tables()) return fuse::Clock::now() < missing_at + kMaxCreationTime;
     } else if (error.reason != ErrorReason::unknown_database) {
       return false;
     }
-    missing_at = mount::Clock::now();
+    missing_at = fuse::Clock::now();
     application_.announce(
         "Standing by. There are no files to import here, so another host must create the volume. "
         "To start with an empty one, omit --import.");

@@ -7,9 +7,9 @@
 #include <climits>
 #include <cstdlib>
 
-#include "clients/fuse/exec_arguments.hpp"
-#include "clients/fuse/keeper_messages.hpp"
-#include "clients/fuse/owned_descriptor.hpp"
+#include "clients/child/exec_arguments.hpp"
+#include "clients/child/keeper_messages.hpp"
+#include "common/process/owned_descriptor.hpp"
 #include "core/storage/file.hpp"
 
 namespace quorate::volume {

@@ -8,7 +8,7 @@ namespace quorate::volume {
 namespace {
 
 FileHandle& handle_in(const fuse_file_info* info) {
-  return mount::behind_handle<FileHandle>(info);
+  return fuse::behind_handle<FileHandle>(info);
 }
 
 void attach_handle(fuse_req_t request, InodeId inode, fuse_file_info& info, bool is_new) {

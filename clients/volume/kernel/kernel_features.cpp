@@ -60,7 +60,7 @@ ssize_t write_to_kernel(int device, iovec* parts, int count, void*) {
 }  // namespace
 
 void choose_kernel_features(void* user_data, fuse_conn_info* kernel) {
-  mount::choose_page_cache(*kernel);
+  fuse::choose_page_cache(*kernel);
   // O_TRUNC then arrives like any other truncation, and direct writes to a file one at a time.
   kernel->want &= ~static_cast<unsigned>(FUSE_CAP_ATOMIC_O_TRUNC | FUSE_CAP_ASYNC_DIO |
                                          FUSE_CAP_HANDLE_KILLPRIV);

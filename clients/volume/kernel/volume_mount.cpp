@@ -23,8 +23,8 @@ bool has_changed_since(const File& directory, timespec since) {
 }  // namespace
 
 Result<std::filesystem::path> VolumeMount::prepare(const std::filesystem::path& directory) {
-  if (auto available = mount::check_fuse(::geteuid() != 0); !available) return fail(available);
-  return mount::make_mount_point(directory);
+  if (auto available = fuse::check_fuse(::geteuid() != 0); !available) return fail(available);
+  return fuse::make_mount_point(directory);
 }
 
 Result<void> VolumeMount::start(const std::filesystem::path& directory, VolumeCalls& calls,
@@ -35,21 +35,21 @@ Result<void> VolumeMount::start(const std::filesystem::path& directory, VolumeCa
   add_name_requests(operations);
   add_file_requests(operations);
   add_status_requests(operations);
-  const mount::SessionOptions options{.directory = directory,
-                                      .allows_others = mount::may_allow_others(),
-                                      .checks_permissions = true};
+  const fuse::SessionOptions options{.directory = directory,
+                                     .allows_others = fuse::may_allow_others(),
+                                     .checks_permissions = true};
 
   // Files get their times from this clock.
   timespec uncovered_at{};
   ::clock_gettime(CLOCK_REALTIME_COARSE, &uncovered_at);
-  const bool was_covered = mount::has_dead_mount(directory);
-  if (was_covered) mount::detach_mount(directory);
+  const bool was_covered = fuse::has_dead_mount(directory);
+  if (was_covered) fuse::detach_mount(directory);
   const File beneath(directory, O_PATH);
   const Result<fuse_session*> session = session_.mount(options, operations, &*passed_);
   if (!session) return fail(session);
   if (was_covered && has_changed_since(beneath, uncovered_at)) {
     session_.unmount();
-    return mount::cannot_mount(
+    return fuse::cannot_mount(
         "a program has written to " + directory.string() +
         " while it was not mounted. Stop that program, and move its files away.");
   }

@@ -35,7 +35,7 @@ class VolumeMount {
 
  private:
   std::optional<PassedFiles> passed_;
-  mount::FuseSession session_;
+  fuse::FuseSession session_;
   fuse_session* kernel_ = nullptr;
 };
 

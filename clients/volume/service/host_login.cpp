@@ -21,7 +21,7 @@ std::string note_of_machine() {
   std::string id;
   std::ifstream("/etc/machine-id") >> id;
   const std::string mark = to_string(digest_of("quorate " + id)).substr(0, kMarkLength);
-  return "the service on " + mount::host_name() + " (" + mark + ")";
+  return "the service on " + fuse::host_name() + " (" + mark + ")";
 }
 
 Result<std::string> urls_of_all_nodes(ApiClient& server) {

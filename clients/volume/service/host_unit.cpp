@@ -2,7 +2,7 @@
 
 #include <fstream>
 
-#include "clients/fuse/child_program.hpp"
+#include "clients/child/child_program.hpp"
 #include "common/secrets/small_files.hpp"
 #include "core/storage/durable_directories.hpp"
 #include "core/storage/file.hpp"

@@ -8,7 +8,7 @@
 #include <chrono>
 #include <optional>
 
-#include "clients/fuse/lease_clock.hpp"
+#include "clients/child/lease_clock.hpp"
 #include "core/volumes/volume_state.hpp"
 
 namespace quorate::volume {

@@ -56,7 +56,7 @@ void Client::end() {
 SimMount::SimMount(SimCluster& cluster, LinkFaults& link, const HostPlan& plan,
                    const std::filesystem::path& cache)
     : link_(cluster.nodes_behind(link), "", is_cancelled_),
-      lease_(link_, mount::kDefaultLease),
+      lease_(link_, fuse::kDefaultLease),
       bare_directory_(cache),
       context_{.link = link_,
                .lease = lease_,

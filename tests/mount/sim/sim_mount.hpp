@@ -96,7 +96,7 @@ class SimMount : public Process {
 
   const std::atomic<bool> is_cancelled_ = false;
   ClusterClient link_;
-  mount::MountLease lease_;
+  fuse::MountLease lease_;
   const mount::BareDirectory bare_directory_;
   const mount::MountContext context_;
   std::shared_ptr<mount::MountEntry> entry_;

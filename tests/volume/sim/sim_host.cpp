@@ -37,7 +37,7 @@ void SimHost::start() {
 void SimHost::stand_by_and_own() {
   const StandbyOptions options{.yields = std::exchange(has_moved_, false)};
   SimLink way(cluster_, link);
-  mount::MountLease lease(way.client, mount::Millis(mount::kShortestLeaseMs));
+  fuse::MountLease lease(way.client, fuse::Millis(fuse::kShortestLeaseMs));
   const HostParts parts{.link = way.volume, .lease = lease, .application = application()};
   const std::unique_ptr<Follower> follower = create_follower(cache, way.volume);
   Standby standby(parts, *follower, options);
@@ -47,7 +47,7 @@ void SimHost::stand_by_and_own() {
                    });
   std::optional<Ownership> ownership;
   const auto describe = [&] {
-    const mount::Millis lag =
+    const fuse::Millis lag =
         ownership ? std::max(watch.stalled_for(), ownership->waiting_for()) : standby.lag();
     return MountReport{.mode = ownership ? "exclusive" : "standby",
                        .lag_ms = static_cast<std::uint32_t>(lag.count()),

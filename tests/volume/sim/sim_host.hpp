@@ -46,7 +46,7 @@ class SimHost {
   std::deque<Process> processes_;
   std::deque<Application> applications_;
   bool has_moved_ = false;
-  mount::Millis stays_stuck_until_{0};
+  fuse::Millis stays_stuck_until_{0};
 };
 
 }  // namespace quorate::volume::simulation

@@ -1,4 +1,4 @@
-#include "clients/fuse/leased_command.hpp"
+#include "clients/child/leased_command.hpp"
 
 #include <fcntl.h>
 #include <sys/prctl.h>
@@ -11,12 +11,12 @@
 #include <thread>
 #include <utility>
 
-#include "clients/fuse/child_program.hpp"
-#include "clients/fuse/command_keeper.hpp"
-#include "clients/fuse/exec_arguments.hpp"
-#include "clients/fuse/keeper_messages.hpp"
-#include "clients/fuse/lease_clock.hpp"
-#include "clients/fuse/process_tree.hpp"
+#include "clients/child/child_program.hpp"
+#include "clients/child/command_keeper.hpp"
+#include "clients/child/exec_arguments.hpp"
+#include "clients/child/keeper_messages.hpp"
+#include "clients/child/lease_clock.hpp"
+#include "clients/child/process_tree.hpp"
 
 namespace quorate::child {
 namespace {

@@ -15,8 +15,8 @@
 #include <string>
 #include <vector>
 
-#include "clients/fuse/signal_relay.hpp"
-#include "clients/fuse/stop_policy.hpp"
+#include "clients/child/signal_relay.hpp"
+#include "clients/child/stop_policy.hpp"
 #include "core/util/error.hpp"
 
 namespace quorate::child {

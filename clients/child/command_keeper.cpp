@@ -1,4 +1,4 @@
-#include "clients/fuse/command_keeper.hpp"
+#include "clients/child/command_keeper.hpp"
 
 #include <poll.h>
 #include <sys/prctl.h>
@@ -14,11 +14,11 @@
 #include <optional>
 #include <utility>
 
-#include "clients/fuse/exec_arguments.hpp"
-#include "clients/fuse/keeper_messages.hpp"
-#include "clients/fuse/lease_clock.hpp"
-#include "clients/fuse/process_freezer.hpp"
-#include "clients/fuse/process_tree.hpp"
+#include "clients/child/exec_arguments.hpp"
+#include "clients/child/keeper_messages.hpp"
+#include "clients/child/lease_clock.hpp"
+#include "clients/child/process_freezer.hpp"
+#include "clients/child/process_tree.hpp"
 #include "core/storage/file.hpp"
 
 namespace quorate::child {

@@ -1,4 +1,4 @@
-#include "clients/fuse/process_tree.hpp"
+#include "clients/child/process_tree.hpp"
 
 #include <unistd.h>
 

@@ -8,7 +8,7 @@
 #include <csignal>
 #include <cstddef>
 
-#include "clients/fuse/stop_policy.hpp"
+#include "clients/child/stop_policy.hpp"
 
 namespace quorate::child {
 

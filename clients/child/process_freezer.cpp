@@ -1,4 +1,4 @@
-#include "clients/fuse/process_freezer.hpp"
+#include "clients/child/process_freezer.hpp"
 
 #include <unistd.h>
 
@@ -7,7 +7,7 @@
 #include <csignal>
 #include <ranges>
 
-#include "clients/fuse/process_tree.hpp"
+#include "clients/child/process_tree.hpp"
 #include "core/util/waiting.hpp"
 
 namespace quorate::child {

@@ -1,4 +1,4 @@
-#include "clients/fuse/child_program.hpp"
+#include "clients/child/child_program.hpp"
 
 #include <sys/mman.h>
 #include <sys/prctl.h>
@@ -10,8 +10,8 @@
 #include <csignal>
 #include <cstring>
 
-#include "clients/fuse/exec_arguments.hpp"
-#include "clients/fuse/owned_descriptor.hpp"
+#include "clients/child/exec_arguments.hpp"
+#include "common/process/owned_descriptor.hpp"
 #include "core/storage/file.hpp"
 #include "core/util/checked_mutex.hpp"
 #include "core/util/waiting.hpp"

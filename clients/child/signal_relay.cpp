@@ -1,4 +1,4 @@
-#include "clients/fuse/signal_relay.hpp"
+#include "clients/child/signal_relay.hpp"
 
 #include <unistd.h>
 
@@ -7,7 +7,7 @@
 #include <span>
 #include <utility>
 
-#include "clients/fuse/keeper_messages.hpp"
+#include "clients/child/keeper_messages.hpp"
 #include "core/util/waiting.hpp"
 
 namespace quorate::child {
