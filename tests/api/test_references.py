@@ -99,21 +99,35 @@ def test_every_command_is_listed_with_its_options():
     completions = dict(re.findall(r'"([\w -]+)"\) words="(.*)"', quorate("completion", "bash").stdout))
     sections = dict(on_page("commands.md", r"^#+ quorate (.*)\n((?:(?!#).*\n)*)"))
     assert sections.keys() == completions.keys() and len(sections) > 20
+    client_options = on_page("commands.md", r"^## Client options\n((?:(?!#).*\n)*)")[0]
+    not_clients = re.findall(r"`([^`]+)`", " ".join(client_options.partition(".")[0].split()))
+    assert "serve" in not_clients and "sql" not in not_clients
     links = {
-        "(#client-options)": on_page("commands.md", r"^## Client options\n((?:(?!#).*\n)*)")[0],
         "[all settings]": (PAGES / "configuration.md").read_text(),
         "(configuration.md#witnesses)": on_page("configuration.md", r"^## Witnesses\n((?s:.*))")[0],
     }
     for name, section in sections.items():
         text = section + "".join(target for link, target in links.items() if link in " ".join(section.split()))
+        text += sections[name.split()[0]] if " " in name else ""
+        text += "" if name in not_clients else client_options
         options = set(re.findall(r"--[\w-]+", completions[name])) - {"--help"}
         assert options <= set(re.findall(r"`(--[\w-]+)", text)), name
+        assert name not in not_clients or "--login" not in options, name
+
+
+def test_an_option_that_is_not_described_again_links_to_its_description():
+    sections = dict(on_page("commands.md", r"^#+ quorate (.*)\n((?:(?!#).*\n)*)"))
+    links = re.findall(r"((?:`--[\w-]+`,? )+)as in \[`([^`]+)`\]", " ".join(" ".join(sections.values()).split()))
+    assert len(links) > 3
+    for options, command in links:
+        described = re.findall(r"^(?:\| )?`(--[\w-]+)[^`]*`(?: \||:)", sections[command], re.MULTILINE)
+        assert set(re.findall(r"--[\w-]+", options)) <= set(described), command
 
 
 def test_every_problem_is_listed_once():
-    kinds = in_sources([ROOT / "server/http/problem_kinds.cpp"], r'\{\s*"(\w+)",\s*(\d+),\s*"([^"]*)"')
+    kinds = in_sources([ROOT / "server/http/problem_kinds.cpp"], r'\{\s*"(\w+)",\s*(\d+),\s*"')
     assert len(kinds) > 40
-    assert sorted(on_page("errors.md", r"^\| `(\w+)` \| (\d+) \| (.*?) \|")) == sorted(kinds)
+    assert sorted(on_page("errors.md", r"^\| `(\w+)` \| (\d+) \|")) == sorted(kinds)
 
 
 def test_every_metric_is_listed_once():

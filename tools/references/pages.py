@@ -1,5 +1,6 @@
 """Lays out the four pages. Only their introductions are written here."""
 
+import re
 import textwrap
 from collections.abc import Iterable
 from dataclasses import replace
@@ -9,7 +10,8 @@ from tools.references.markdown import block, code, link_to_heading, paragraph, p
 from tools.references.server import Metric, Problem
 
 GENERATED = "This page is generated from the server by `./dev docs`. Do not edit it."
-CLIENT_OPTIONS = "Client options"
+# The note by which a subcommand's help refers to its command's options.
+INHERITS_OPTIONS = r"It also accepts --url, [^.]*\."
 
 SETTINGS_INTRODUCTION = """\
 Set a setting of the *cluster* once, with `quorate config set NAME VALUE`. Give a setting of a *node* to
@@ -37,8 +39,9 @@ For the cluster's values:
 - `backup-to` must be an absolute path or a bucket, to which every data node can write with its own credentials. Each
   tries that again every ten minutes. After a restore or a recovery, backups are paused until you set it again.
 - The files of `backup-key-file` and `jwt-keys`, up to 256 KiB, are copied to `DATABASE-secrets` on every node. The log
-  and the backup have only a digest. Former files stay there. All other values are backed up, so put no secret in a URL.
-- That digest names the file. A backup names its key by a fingerprint, which `config set backup-key-file` prints.
+  and the backup have only a digest, which is the copy's file name. Former files stay there. All other values are backed
+  up, so put no secret in a URL.
+- `config set backup-key-file` prints the fingerprint by which a backup names its key.
 - `backup-keep-ms` and `key-retention-ms` require a unit for less than a day.
 - A request that is running may keep its former limits, and a connection its login for a second.
 - `quorate status` fails while a node cannot follow a setting. It names a node's own value if that differs from the
@@ -46,8 +49,8 @@ For the cluster's values:
 OF_CLUSTER = " [cluster]"
 
 COMMANDS_INTRODUCTION = """\
-Every command accepts `--help`, and `quorate --version` prints the version.
-[The command line](../guides/command-line.md) explains how to connect to a server and use the shell."""
+Every command accepts `--help`, and `quorate --version` prints the version. A subcommand also accepts the options of its
+command. [The command line](../guides/command-line.md) explains how to connect to a server and use the shell."""
 
 ERRORS_INTRODUCTION = """\
 An error response is `application/problem+json`, and has one of these codes in `code`. A running server explains each
@@ -69,11 +72,12 @@ def page(title: str, *parts: str) -> str:
 
 
 def option_table(options: list[Option]) -> str:
+    """A single option gets a line instead of a table."""
     rows = [(code(f"{each.name} {each.value}".strip() if each.name.startswith("-") else each.name),
-             code(each.default), prose(each.meaning)) for each in options]
-    if any(option.default for option in options):
-        return table(("option", "default", "meaning"), rows)
-    return table(("option", "meaning"), [(name, meaning) for name, _, meaning in rows]) if rows else ""
+             prose(each.meaning) + (f" By default, {code(each.default)}." if each.default else "")) for each in options]
+    if len(rows) == 1:
+        return paragraph(": ".join(rows[0]))
+    return table(("option", "meaning"), rows) if rows else ""
 
 
 def names_of(options: Iterable[Option]) -> str:
@@ -118,40 +122,74 @@ def link_to_settings(command: Command, settings: list[Option]) -> str:
     return f"The [configuration reference](configuration.md) describes {names_of(settings)}." if settings else ""
 
 
-def command_section(command: Command, all_settings: list[Option], client: Command) -> list[str]:
-    """`client` holds the options and notes that all HTTP clients share."""
-    is_client = set(client.options) <= set(command.options)
+def link_to_command(name: str) -> str:
+    return link_to_heading(code(name), f"quorate {name}")
+
+
+def family(command: Command) -> str:
+    return "backup" if command.name == "restore" else command.name.split()[0]
+
+
+def repeated_options(command: Command, earlier: list[Command]) -> dict[str, list[Option]]:
+    """Returns the options to link to instead of describing them again, by the first related command that has them."""
+    related = [other for other in earlier if family(other) == family(command)]
+    repeated: dict[str, list[Option]] = {}
+    for option in command.options:
+        first = next((other for other in related if option in other.options), None)
+        if first and option.name.startswith("-"):
+            repeated.setdefault(first.name, []).append(option)
+    # A link is no easier to read than a single description.
+    return {name: group for name, group in repeated.items() if len(group) > 1}
+
+
+def command_section(command: Command, earlier: list[Command], all_settings: list[Option]) -> list[str]:
     settings = [option for option in command.options if option in all_settings]
-    shared = settings + (client.options if is_client else [])
-    introduction = [prose(command.purpose), link_to_settings(command, settings)]
-    if is_client:
-        introduction.append(f"It accepts the {link_to_heading('client options', CLIENT_OPTIONS)}.")
+    own = [option for option in command.options if option not in settings]
+    repeated = repeated_options(command, earlier)
+    links = ", and ".join(f"{names_of(group)} as in {link_to_command(name)}" for name, group in repeated.items())
+    has_arguments = any(not option.name.startswith("-") for option in own)
     return [
         f"{'###' if ' ' in command.name else '##'} quorate {command.name}",
-        paragraph(" ".join(introduction)),
-        block(command.usage),
-        option_table([option for option in command.options if option not in shared]),
-        *notes(command.notes.replace(client.notes, "").strip() if is_client else command.notes),
+        paragraph(f"{prose(command.purpose)} {link_to_settings(command, settings)}"),
+        block(command.usage) if has_arguments else "",
+        option_table([option for option in own if not any(option in group for group in repeated.values())]),
+        paragraph(f"It also accepts {links}.") if links else "",
+        *notes(command.notes),
     ]
+
+
+def is_client(command: Command, client: Command) -> bool:
+    return set(client.options) <= set(command.options) or bool(re.search(INHERITS_OPTIONS, command.notes))
+
+
+def without_client_options(command: Command, client: Command) -> Command:
+    if not is_client(command, client):
+        return command
+    return replace(command, options=[option for option in command.options if option not in client.options],
+                   notes=re.sub(INHERITS_OPTIONS, "", command.notes.replace(client.notes, "")).strip())
 
 
 def commands(all_commands: dict[str, Command]) -> str:
     # These two have only the options of every client in common.
     client = all_commands["user list"]
     client = replace(client, options=[each for each in client.options if each in all_commands["status"].options])
-    overview = [(link_to_heading(code(name), f"quorate {name}"), prose(command.purpose))
-                for name, command in all_commands.items() if " " not in name]
-    parts = [COMMANDS_INTRODUCTION, table(("command", "purpose"), overview)]
-    parts += [f"## {CLIENT_OPTIONS}", option_table(client.options), *notes(client.notes)]
-    for command in all_commands.values():
-        parts += command_section(command, all_commands["serve"].options, client)
+    groups = {name.split()[0] for name in all_commands if " " in name}
+    others = [code(name) for name, command in all_commands.items()
+              if name not in groups and not is_client(command, client)]
+    overview = ", ".join(link_to_command(name) for name in all_commands if " " not in name)
+    parts = [COMMANDS_INTRODUCTION, paragraph(f"The commands are {overview}."), "## Client options"]
+    parts += [paragraph(f"Every command accepts these, except {', '.join(others)}.")]
+    parts += [option_table(client.options), *notes(client.notes)]
+    shown = [without_client_options(command, client) for command in all_commands.values()]
+    for position, command in enumerate(shown):
+        parts += command_section(command, shown[:position], all_commands["serve"].options)
     return page("Command reference", *parts)
 
 
 def errors(problems: list[Problem]) -> str:
-    rows = [(code(problem.code), str(problem.status), prose(problem.title), prose(problem.meaning))
+    rows = [(code(problem.code), str(problem.status), prose(problem.meaning))
             for problem in sorted(problems, key=lambda problem: (problem.status, problem.code))]
-    return page("Error reference", ERRORS_INTRODUCTION, table(("code", "status", "title", "meaning"), rows))
+    return page("Error reference", ERRORS_INTRODUCTION, table(("code", "status", "meaning"), rows))
 
 
 def metrics(families: list[Metric]) -> str:

@@ -25,7 +25,6 @@ CREATE_VOLUME = bytes(2)
 class Problem:
     code: str
     status: int
-    title: str
     meaning: str
 
 
@@ -91,8 +90,8 @@ def read_problems(client: Client) -> list[Problem]:
     codes = match(r"^    Problem:\n(?s:.*?)^ +code:\n(?s:.*?) enum:\n((?: +- \w+\n)+)", client.get("/openapi.yaml"))
     problems = []
     for code in re.findall(r"\w+", codes[1]):
-        page = match(r"\(HTTP status (\d+)\)\n(.*)\.\n\n((?s:.*))", client.get(f"/problems/{code}"))
-        problems.append(Problem(code, int(page[1]), page[2], " ".join(page[3].split())))
+        page = match(r"\(HTTP status (\d+)\)\n.*\.\n\n((?s:.*))", client.get(f"/problems/{code}"))
+        problems.append(Problem(code, int(page[1]), " ".join(page[2].split())))
     return problems
 
 
