@@ -10,7 +10,7 @@ if(CODENAME STREQUAL bookworm AND NOT CMAKE_CXX_COMPILER AND NOT DEFINED ENV{CXX
   find_program(CMAKE_CXX_COMPILER NAMES clang++-19 c++)
 endif()
 
-project(quorate VERSION 0.5.0 LANGUAGES CXX)
+project(quorate VERSION 1.0.0 LANGUAGES CXX)
 
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND CMAKE_CXX_COMPILER_VERSION VERSION_LESS 14)
   message(FATAL_ERROR "g++ ${CMAKE_CXX_COMPILER_VERSION} miscompiles coroutines. Install clang 19 (in Debian: clang-19), "

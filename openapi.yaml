@@ -1,7 +1,7 @@
 openapi: 3.0.3
 info:
   title: Quorate
-  version: 0.5.0
+  version: 1.0.0
   description: |
     Quorate is replicated SQLite. It writes each transaction atomically to several nodes, and keeps serving when nodes fail.
 

@@ -10,7 +10,7 @@ Result<std::optional<Compatibility>> compat_release() {
   const std::optional<Compatibility> named = parse_compatibility(release);
   if (release.empty() || named >= Compatibility::v0_2) return named;
   return fail(ErrorCode::malformed_request,
-              "QUORATE_COMPAT must be 0.2, 0.3, 0.4, 0.5, 0.6 or empty, not \"" +
+              "QUORATE_COMPAT must be 0.2, 0.3, 0.4, 0.5, 1.0 or empty, not \"" +
                   std::string(release) + "\".");
 }
 

@@ -48,7 +48,7 @@ constexpr Behaviours behaviours_of(Compatibility release) {
           .obeys_foreign_keys_pragma = release >= v0_4,
           .has_plain_json_scalars = release <= v0_3,
           .limits_kept_bytes = release >= v0_5,
-          .judges_applications = release >= v0_6,
+          .judges_applications = release >= v1_0,
           // Release 0.2 had no uploads of CSV, and 0.3 none of NDJSON into a table.
           .csv_uploads = release <= v0_2 ? v0_4 : release};
 }

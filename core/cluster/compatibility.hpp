@@ -2,6 +2,8 @@
 // docs/operating/upgrading.md lists those cases.
 #pragma once
 
+#include <algorithm>
+#include <array>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -9,22 +11,22 @@
 
 namespace quorate {
 
-// The numbers are the minor versions.
-enum class Compatibility : std::uint8_t { v0_1 = 1, v0_2, v0_3, v0_4, v0_5, v0_6 };
+enum class Compatibility : std::uint8_t { v0_1, v0_2, v0_3, v0_4, v0_5, v1_0 };
 
-inline constexpr Compatibility kNewestCompatibility = Compatibility::v0_6;
+inline constexpr Compatibility kNewestCompatibility = Compatibility::v1_0;
+inline constexpr std::array<std::string_view, 6> kCompatibilityNames{"0.1", "0.2", "0.3",
+                                                                     "0.4", "0.5", "1.0"};
 
-// Returns a text such as "0.4".
 inline std::string to_string(Compatibility release) {
-  return "0." + std::to_string(static_cast<int>(release));
+  return std::string(kCompatibilityNames.at(static_cast<std::size_t>(release)));
 }
 
 inline std::optional<Compatibility> parse_compatibility(std::string_view text) {
-  for (int minor = 1; minor <= static_cast<int>(kNewestCompatibility); ++minor) {
-    const auto release = static_cast<Compatibility>(minor);
-    if (text == to_string(release)) return release;
-  }
-  return std::nullopt;
+  // Clusters that were created with a preview of 1.0 have stored this.
+  if (text == "0.6") return Compatibility::v1_0;
+  const auto* const found = std::ranges::find(kCompatibilityNames, text);
+  if (found == kCompatibilityNames.end()) return std::nullopt;
+  return static_cast<Compatibility>(found - kCompatibilityNames.begin());
 }
 
 }  // namespace quorate

@@ -48,7 +48,7 @@ def test_a_strict_client_gets_the_fields_of_the_release(node):
     cases = [("GET /v1/cluster", "/v1/cluster", None), ("GET /v1/tables", "/v1/tables", None),
              ("GET /v1/tables/{table}", "/db/main/v1/tables/child", None), ("GET /v1/databases", "/v1/databases", None),
              ("problem", "/v1/transactions", duplicate), ("problem", "/db/absent/v1/tables", None)]
-    for release in [*ADDED, "0.6"]:
+    for release in [*ADDED, "1.0"]:
         follow(node, release)
         hidden = set()
         for name, path, body in cases:

@@ -73,7 +73,7 @@ def test_a_server_ignores_0_2_and_refuses_other_releases(make_server: Callable[.
     assert load_csv("api", server, tmp_path, CLEAN.replace(",", ";"))[0] and take_rows(server) == PEOPLE
     command = [BINARY, "serve", "--listen", "127.0.0.1:0", "--data-dir", str(tmp_path / "other")]
     done = subprocess.run(command, env={"QUORATE_COMPAT": "3"}, capture_output=True, text=True, timeout=60, check=False)
-    assert done.returncode != 0 and 'QUORATE_COMPAT must be a release from 0.1 to 0.6, not "3"' in done.stderr
+    assert done.returncode != 0 and 'QUORATE_COMPAT must be a release from 0.1 to 1.0, not "3"' in done.stderr
 
 
 @pytest.mark.parametrize("titles", [

@@ -150,5 +150,5 @@ def test_a_schema_change_of_0_3_has_the_time_of_other_writes(node: Server) -> No
 
 def test_the_variable_overrides_what_the_bootstrap_records(make_server: Callable[..., Server], tmp_path: Path) -> None:
     server = make_server("--db", tmp_path / "data.db", environment={"QUORATE_COMPAT": "0.3"})
-    assert server.get("/v1/settings/compatibility").json()["value"] == "0.6"
+    assert server.get("/v1/settings/compatibility").json()["value"] == "1.0"
     assert server.get("/v1/cluster").json()["settings"]["compatibility"] == "0.3"

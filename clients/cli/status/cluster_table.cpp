@@ -287,7 +287,7 @@ void add_status_command(CLI::App& app, std::function<int()>& chosen) {
   auto* watch = command.add_flag("--watch", flags->watches, "Refresh every second.");
   auto* applications = command.add_flag(
       "--applications", flags->judges_applications,
-      "Also fail if a volume is down. That is the default with compatibility 0.6.");
+      "Also fail if a volume is down. That is the default with compatibility 1.0.");
   command
       .add_option("--wait", flags->wait_s,
                   "Wait up to this long, such as 90 or 2m, until every node runs and the cluster "

@@ -34,7 +34,7 @@ CREATE VIEW IF NOT EXISTS stamps_first AS  -- no page was written before its che
 constexpr const char* kCountStampsFirst =
     "SELECT count(*) FROM sqlite_schema WHERE name = 'stamps_first'";
 
-// Releases before 0.5.0 could write the last page of a commit before its stamp. A kill between the
+// Releases before 1.0 could write the last page of a commit before its stamp. A kill between the
 // two left one sound page with its former stamp, or with none.
 bool lacks_last_stamp(const std::filesystem::path& file) {
   SQLite::Database state = open_own_database(file, false);

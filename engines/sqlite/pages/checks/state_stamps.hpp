@@ -27,7 +27,7 @@ std::string stamped_file_of(const std::function<void(SQLite::Database&)>& fill);
 void add_stamps(const std::filesystem::path& file);
 
 // Rewrites a stamped file, and mends one flipped bit in each page. Fails, without any change, if a
-// page that is in use has more damage. The exception is a file from before release 0.5.0 in which
+// page that is in use has more damage. The exception is a file from before release 1.0 in which
 // one sound page lacks only its stamp.
 void mend_stamped_file(const std::filesystem::path& file);
 
