@@ -183,8 +183,8 @@ paths:
         Each statement is one SQL statement of the storage engine (SQLite's SQL by default), with parameters where its
         text has placeholders: an array for `?`, an object by name (without the `:`, `@` or `$`) for named ones. SELECT
         and RETURNING return rows. With `params_batch` instead of `params`, a statement runs once for each of many
-        parameter lists, which is much faster than repeating the statement. Transaction control, ATTACH, temporary
-        objects, and writes to tables whose name starts with `_cluster_` are not allowed. The SQL runs once; every
+        parameter lists, which is much faster than repeating the statement. BEGIN, COMMIT, ATTACH
+        and writes to tables whose name starts with `_cluster_` are not allowed. The SQL runs once; every
         node gets the pages that changed.
 
         With an `Idempotency-Key` header, the transaction takes effect once, however often you send it. A retry with
