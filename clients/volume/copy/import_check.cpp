@@ -4,9 +4,10 @@
 #include <optional>
 
 #include "clients/volume/copy/copy_progress.hpp"
-#include "clients/volume/tree/wal_index_name.hpp"
 #include "common/volumes/escaped_name.hpp"
 #include "core/storage/file.hpp"
+#include "engines/sqlite/format/database_header.hpp"
+#include "engines/sqlite/format/side_files.hpp"
 
 namespace quorate::volume {
 namespace {
@@ -48,11 +49,13 @@ class StoredChecksums {
 
 // SQLite rebuilds it, and a volume does not replicate it.
 bool is_original_wal_index(const SourceFile& file) {
-  const std::optional<std::string_view> path = database_of_wal_index(file.path);
+  const std::optional<std::string_view> path =
+      format::database_of(file.path, format::kWalIndexSuffix);
   if (!path || !S_ISREG(file.status.st_mode)) return false;
   const File database(*path, O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
   std::string header;
-  return read_at(database, 0, kWalModeHeaderBytes, header) && is_in_wal_mode(header);
+  return read_at(database, 0, format::kReadVersionField + 1, header) &&
+         format::is_in_wal_mode(header);
 }
 
 class ImportChecker {

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "common/volumes/escaped_name.hpp"
+#include "engines/sqlite/format/side_files.hpp"
 
 namespace quorate::volume {
 
@@ -21,8 +22,8 @@ bool PathChoice::includes(const std::string& path) const {
   const auto is_within = [](std::string_view inner, std::string_view outer) {
     return inner.starts_with(outer) && (inner == outer || inner[outer.size()] == '/');
   };
-  const bool is_journal = path.ends_with("-wal") || path.ends_with("-journal");
-  return (is_journal && paths_.contains(path.substr(0, path.rfind('-')))) ||
+  const std::optional<std::string_view> database = format::database_of_journal(path);
+  return (database && paths_.contains(std::string(*database))) ||
          std::ranges::any_of(paths_, [&](const std::string& chosen) {
            return is_within(path, chosen) || is_within(chosen, path);
          });

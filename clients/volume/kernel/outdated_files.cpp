@@ -1,13 +1,13 @@
 #include "clients/volume/kernel/outdated_files.hpp"
 
-#include "clients/volume/tree/wal_index_name.hpp"
+#include "engines/sqlite/format/side_files.hpp"
 
 namespace quorate::volume {
 namespace {
 
 bool is_open_wal_index(VolumeTree& tree, InodeId inode) {
   const std::optional<FileName> name = tree.name_of(inode);
-  return name && database_of_wal_index(name->name) && tree.is_local(inode);
+  return name && format::database_of(name->name, format::kWalIndexSuffix) && tree.is_local(inode);
 }
 
 }  // namespace

@@ -14,7 +14,6 @@
 namespace quorate::volume {
 namespace {
 
-constexpr std::string_view kWalIndexSuffix = "-shm";
 // Each change of the volume reads the index of each.
 constexpr std::ptrdiff_t kMaxPassedWals = 8;
 // It is copied while its opening waits.
@@ -78,7 +77,7 @@ FileRoute PassedFiles::open(FileHandle& handle, std::uint32_t thread) {
   const FileName name = calls_.tree().name_of(handle.inode).value_or(FileName{});
   const bool bypasses = may_bypass(handle, name, thread);
   const std::shared_ptr<Passed> file = join(handle.inode, name, bypasses);
-  if (const InodeId wal = sibling_of(name, kWalIndexSuffix, format::kWalSuffix))
+  if (const InodeId wal = sibling_of(name, format::kWalIndexSuffix, format::kWalSuffix))
     calls_.mirrors().set_index(wal, reader_of(handle.inode));
   if (!file) return {};
   handle.bypasses = file->is_wal && bypasses;
@@ -86,8 +85,9 @@ FileRoute PassedFiles::open(FileHandle& handle, std::uint32_t thread) {
     const MutexLock lock(file->mutex);
     file->has_tail = true;
     if (file->bypassing_handles++ == 0)
-      calls_.mirrors().follow(handle.inode, reader_of(handle.inode),
-                              reader_of(sibling_of(name, format::kWalSuffix, kWalIndexSuffix)));
+      calls_.mirrors().follow(
+          handle.inode, reader_of(handle.inode),
+          reader_of(sibling_of(name, format::kWalSuffix, format::kWalIndexSuffix)));
   }
   return {.backing_id = file->backing->id(),
           .is_served = file->is_wal && !bypasses && handle.use.file != nullptr};
@@ -101,7 +101,8 @@ std::shared_ptr<PassedFiles::Passed> PassedFiles::join(InodeId inode, const File
     ++found->second->handles;
     return found->second;
   }
-  const bool is_index = files_.contains(sibling_of(name, kWalIndexSuffix, format::kWalSuffix));
+  const bool is_index =
+      files_.contains(sibling_of(name, format::kWalIndexSuffix, format::kWalSuffix));
   if ((!may_begin && !is_index) || calls_.count_handles(inode) != 1) return nullptr;
   std::string obstacle = is_index ? "" : obstacle_for_wal(inode, name);
   OrErrno<std::shared_ptr<BackingFile>> backing;
@@ -124,7 +125,7 @@ std::string PassedFiles::obstacle_for_wal(InodeId inode, const FileName& name) {
   if (std::ranges::count_if(files_, [](const auto& each) { return each.second->is_wal; }) >=
       kMaxPassedWals)
     return std::to_string(kMaxPassedWals) + " others bypass it";
-  const InodeId index = sibling_of(name, format::kWalSuffix, kWalIndexSuffix);
+  const InodeId index = sibling_of(name, format::kWalSuffix, format::kWalIndexSuffix);
   if (!files_.contains(index) && calls_.count_handles(index) != 0)
     return "another program has its index open";
   const OrErrno<struct stat> status = tree.status(inode);

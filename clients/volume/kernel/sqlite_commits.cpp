@@ -14,11 +14,7 @@ namespace {
 
 // SQLite takes such a database for corrupt, so no commit ends like that. A copy in progress does.
 bool lacks_last_page(std::string_view header, std::uint64_t file_bytes) {
-  constexpr std::size_t kCounterField = 24;
-  constexpr std::size_t kCountValidField = 92;
-  if (header.size() < format::kHeaderBytes ||
-      format::field_at(header, kCounterField) != format::field_at(header, kCountValidField))
-    return false;
+  if (header.size() < format::kHeaderBytes || !format::has_current_page_count(header)) return false;
   const pages::PageLayout layout = pages::layout_of(header, 0);
   return file_bytes + layout.page_bytes <= layout.file_bytes();
 }

@@ -5,7 +5,8 @@
 #include <algorithm>
 
 #include "clients/volume/tree/super_journal_name.hpp"
-#include "clients/volume/tree/wal_index_name.hpp"
+#include "engines/sqlite/format/database_header.hpp"
+#include "engines/sqlite/format/side_files.hpp"
 
 namespace quorate::volume {
 
@@ -34,7 +35,7 @@ Locality LocalNames::locality_of(InodeId directory, std::string_view name,
   };
   // A super-journal lies beside one database, but decides for all of its transaction.
   if (!is_covered(name) || is_super_journal_name(name)) return Locality::replicated;
-  if (!name.ends_with("-wal") && !name.ends_with("-journal")) return Locality::by_path;
+  if (!format::database_of_journal(name)) return Locality::by_path;
   // A replicated database needs these, even if it arrives after them.
   const std::string_view base = name.substr(0, name.rfind('-'));
   if (!is_covered(base)) return Locality::replicated;
@@ -45,14 +46,17 @@ Locality LocalNames::locality_of(InodeId directory, std::string_view name,
 
 OrObstacle<Locality> LocalNames::locality_of_new(InodeId directory, std::string_view name,
                                                  std::uint32_t mode) const {
-  const std::optional<std::string_view> database = database_of_wal_index(name);
+  // Beside a database in WAL mode, SQLite overwrites and deletes this file. Anywhere else, the name
+  // is the user's.
+  const std::optional<std::string_view> database =
+      format::database_of(name, format::kWalIndexSuffix);
   const TreeName* const sibling =
       database && S_ISREG(mode) ? tree_.names().find(directory, *database) : nullptr;
   if (sibling != nullptr) {
     const OrObstacle<std::string> header =
-        tree_.blocks().read(sibling->inode, 0, kWalModeHeaderBytes);
+        tree_.blocks().read(sibling->inode, 0, format::kReadVersionField + 1);
     if (!header) return blocked_by(header);
-    if (is_in_wal_mode(*header)) return Locality::by_kind;
+    if (format::is_in_wal_mode(*header)) return Locality::by_kind;
   }
   return locality_of(directory, name, mode);
 }

@@ -3,28 +3,19 @@
 
 namespace quorate::diff {
 
-bool has_sqlite_magic(std::string_view first_bytes) {
-  return first_bytes.size() >= format::kHeaderBytes &&
-         first_bytes.starts_with(format::kDatabaseMagic);
-}
-
 DatabaseImage::DatabaseImage(PageSource& source, const Pulse& pulse)
     : source_(source), pulse_(pulse) {
-  constexpr std::size_t kChangeCounterField = 24;
   constexpr std::size_t kEncodingField = 56;
   constexpr std::size_t kUserVersionField = 60;
-  constexpr std::size_t kValidForField = 92;
   constexpr std::size_t kMinUsableBytes = 480;
   if (source.pages() == 0) return;
   std::string first;
   source.read(1, first);
-  if (!has_sqlite_magic(first)) throw UnreadableDatabase("it is encrypted, or no database");
+  if (!format::has_sqlite_magic(first)) throw UnreadableDatabase("it is encrypted, or no database");
   layout_ = pages::layout_of(first, 0);
   if (layout_.page_bytes != first.size() || layout_.usable_bytes < kMinUsableBytes)
     throw UnreadableDatabase("its page size is not valid");
-  if (pages() == 0 ||
-      format::field_at(first, kChangeCounterField) != format::field_at(first, kValidForField))
-    layout_.pages = source.pages();
+  if (pages() == 0 || !format::has_current_page_count(first)) layout_.pages = source.pages();
   if (pages() > source.pages()) throw UnreadableDatabase("it is incomplete");
   if (pages() > kMaxPages)
     throw UnreadableDatabase("it has more than " + std::to_string(kMaxPages) + " pages");

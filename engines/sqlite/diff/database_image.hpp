@@ -35,8 +35,6 @@ class PageSource {
 
 enum class StoredEncoding : std::uint8_t { utf8, utf16_little, utf16_big };
 
-bool has_sqlite_magic(std::string_view first_bytes);
-
 class DatabaseImage {
  public:
   // A comparison takes about 12 bytes of memory for each.

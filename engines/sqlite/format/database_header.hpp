@@ -17,6 +17,9 @@ inline constexpr std::string_view kDatabaseMagic("SQLite format 3\0", 16);
 
 // Offsets of fields.
 inline constexpr std::size_t kJournalModeField = 18;
+inline constexpr std::size_t kWriteVersionField = 18;
+inline constexpr std::size_t kReadVersionField = 19;
+inline constexpr std::size_t kChangeCounterField = 24;
 inline constexpr std::size_t kPageCountField = 28;
 inline constexpr std::size_t kSchemaCookieField = 40;
 inline constexpr std::size_t kSqliteVersionField = 96;
@@ -40,6 +43,21 @@ inline void set_field(std::string& page, std::size_t offset, std::size_t bytes,
 
 inline bool is_page_size(std::uint32_t bytes) {
   return std::has_single_bit(bytes) && bytes >= 512 && bytes <= 65'536;
+}
+
+inline bool has_sqlite_magic(std::string_view header) {
+  return header.size() >= kHeaderBytes && header.starts_with(kDatabaseMagic);
+}
+
+// Requires only the bytes up to kReadVersionField.
+inline bool is_in_wal_mode(std::string_view header) {
+  return header.size() > kReadVersionField && header.starts_with(kDatabaseMagic) &&
+         header[kReadVersionField] == 2;
+}
+
+// Before 3.7, SQLite kept no page count, and updated only the first of these two counters.
+inline bool has_current_page_count(std::string_view header) {
+  return field_at(header, kChangeCounterField) == field_at(header, 92);
 }
 
 }  // namespace format

@@ -4,10 +4,10 @@
 #include <string_view>
 
 #include "engines/sqlite/format/database_header.hpp"
+#include "engines/sqlite/format/side_files.hpp"
 
 namespace quorate::format {
 
-inline constexpr std::string_view kRollbackSuffix = "-journal";
 inline constexpr std::string_view kRollbackMagic = "\xd9\xd5\x05\xf9\x20\xa1\x63\xd7";
 inline constexpr std::size_t kRollbackHeaderBytes = 28;
 

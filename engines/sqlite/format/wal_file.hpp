@@ -8,18 +8,17 @@
 #include <utility>
 
 #include "engines/sqlite/format/database_header.hpp"
+#include "engines/sqlite/format/side_files.hpp"
 #include "engines/sqlite/format/wal_format.hpp"
 
 namespace quorate::format {
-
-inline constexpr std::string_view kWalSuffix = "-wal";
 
 // Gets an offset and a size. Reads fewer bytes only at the end of the file. The error is an errno.
 using WalReader = std::function<std::expected<std::string, int>(std::uint64_t, std::size_t)>;
 
 // Returns the name of the database that has a WAL of this name, or an empty one.
 inline std::string_view database_of_wal(std::string_view name) {
-  return name.substr(0, name.ends_with(kWalSuffix) ? name.size() - kWalSuffix.size() : 0);
+  return database_of(name, kWalSuffix).value_or("");
 }
 
 inline bool has_commit_mark(std::string_view frame) {

@@ -82,8 +82,6 @@ std::uint32_t little_endian_at(std::string_view bytes, std::size_t offset) {
 // SQLite itself would accept a file of a few bytes as an empty database, and one with a newer
 // format as read-only.
 Result<void> check_header(std::string_view header, std::uint64_t size) {
-  constexpr std::size_t kWriteVersion = 18;
-  constexpr std::size_t kReadVersion = 19;
   constexpr char kWithLog = 2;
   if (size == 0) return fail(ErrorCode::corrupt, "It is empty.");
   if (!header.starts_with(format::kDatabaseMagic.substr(0, size)))
@@ -93,7 +91,7 @@ Result<void> check_header(std::string_view header, std::uint64_t size) {
   const std::uint32_t page_bytes = pages::layout_of(header, 0).page_bytes;
   if (!format::is_page_size(page_bytes))
     return fail(ErrorCode::corrupt, "It is not a SQLite database: its page size is invalid.");
-  if (header[kWriteVersion] > kWithLog || header[kReadVersion] > kWithLog)
+  if (header[format::kWriteVersionField] > kWithLog || header[format::kReadVersionField] > kWithLog)
     return fail(ErrorCode::corrupt, "It has a format that this version of SQLite does not know.");
   return {};
 }
@@ -101,8 +99,7 @@ Result<void> check_header(std::string_view header, std::uint64_t size) {
 Result<void> check_all_pages(const std::filesystem::path& file, std::string_view header,
                              std::uint64_t size) {
   pages::PageLayout layout = pages::layout_of(header, 0);
-  // Before 3.7, SQLite kept no page count, and updated only the first of these two counters.
-  if (layout.pages == 0 || format::field_at(header, 24) != format::field_at(header, 92))
+  if (layout.pages == 0 || !format::has_current_page_count(header))
     layout.pages = static_cast<PageNumber>((size + layout.page_bytes - 1) / layout.page_bytes);
   // An interrupted commit or checkpoint has written the header before the pages that it counts.
   if (const auto hot = hot_journal_header(InspectedFile(file, "-journal")))

@@ -82,8 +82,8 @@ class TreeMerge {
                                 after_.find({directory_after, name + suffix}));
       };
       const auto is_sqlite = [&] {
-        return has_sqlite_magic(is.id == 0 ? before_.read(was, 0, format::kHeaderBytes)
-                                           : after_.read(is, 0, format::kHeaderBytes));
+        return format::has_sqlite_magic(is.id == 0 ? before_.read(was, 0, format::kHeaderBytes)
+                                                   : after_.read(is, 0, format::kHeaderBytes));
       };
       std::optional<FileChange> change = change_between(was, is);
       if (change.value_or(FileChange::metadata) == FileChange::metadata &&

@@ -10,9 +10,8 @@
 
 namespace quorate::diff {
 
-std::string without_journal_suffix(std::string name) {
-  if (name.ends_with("-wal") || name.ends_with("-journal")) name.resize(name.rfind('-'));
-  return name;
+std::string without_journal_suffix(std::string_view name) {
+  return std::string(format::database_of_journal(name).value_or(name));
 }
 
 bool is_side_file(VolumeImage& image, const PathEnd& name) {
@@ -38,7 +37,8 @@ InnerDatabase::InnerDatabase(VolumeImage& image, const PathEnd& name)
     return;
   }
   const std::string header = image.read(file_, 0, format::kHeaderBytes);
-  if (!has_sqlite_magic(header) || !format::is_page_size(pages::layout_of(header, 0).page_bytes))
+  if (!format::has_sqlite_magic(header) ||
+      !format::is_page_size(pages::layout_of(header, 0).page_bytes))
     return;
   side_file_ = image.find({name.directory, name.name + "-wal"});
   wal_ = WalScan::begin(image, side_file_);
@@ -46,12 +46,11 @@ InnerDatabase::InnerDatabase(VolumeImage& image, const PathEnd& name)
 }
 
 std::optional<std::uint32_t> InnerDatabase::bare_change_counter() const {
-  constexpr std::size_t kWriteVersionField = 18;
-  constexpr std::size_t kCounterField = 24;
   if (!is_sqlite() || journal_) return std::nullopt;
   const std::string header = image_->read(file_, 0, format::kHeaderBytes);
-  if (header.size() != format::kHeaderBytes || header[kWriteVersionField] != 1) return std::nullopt;
-  return format::field_at(header, kCounterField);
+  if (header.size() != format::kHeaderBytes || header[format::kWriteVersionField] != 1)
+    return std::nullopt;
+  return format::field_at(header, format::kChangeCounterField);
 }
 
 bool InnerDatabase::awaits_same_commit(const InnerDatabase& other) const {

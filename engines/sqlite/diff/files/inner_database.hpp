@@ -22,7 +22,7 @@ inline ByteRange range_of_blocks(std::uint64_t first, std::uint64_t end) {
 }
 
 // Removes "-wal" or "-journal".
-std::string without_journal_suffix(std::string name);
+std::string without_journal_suffix(std::string_view name);
 
 // Whether the file is a WAL, a journal or a WAL's index. Its name alone does not say so.
 bool is_side_file(VolumeImage& image, const PathEnd& name);
