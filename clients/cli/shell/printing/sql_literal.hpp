@@ -1,4 +1,5 @@
-// Writes values as SQL that every release of SQLite reads back exactly.
+// Writes values as readable SQL, for dumps and the shell. Quorate's SQLite reads them back exactly.
+// Older versions may round a real differently in its last bit; exact_literal.hpp avoids that.
 #pragma once
 
 #include <string>
