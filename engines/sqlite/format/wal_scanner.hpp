@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <string>
+#include <utility>
 
 #include "engines/sqlite/format/wal_file.hpp"
 
@@ -23,12 +24,12 @@ class WalScanner {
     const std::string frame = wal.frame(frames_);
     // An invalid checksum that follows no blank one may be right for a page that is encrypted.
     const bool is_mended = wal.layout().offset_of(frames_) < complete_end &&
-                           (has_blank_checksum(frame) || (is_mending_ && wal.has_salts(frame)));
+                           (has_blank_checksum(frame) || (follows_blank_ && wal.has_salts(frame)));
     std::string valid = valid_frame_header(wal.header(), valid_, frame);
     if (field_at(frame, 0) == 0 || (!is_mended && !frame.starts_with(valid))) return false;
     stored_ = frame.substr(0, kFrameHeaderBytes);
     valid_ = std::move(valid);
-    is_mending_ = is_mended;
+    follows_blank_ = is_mended;
     ++frames_;
     return true;
   }
@@ -47,7 +48,7 @@ class WalScanner {
   std::string stored_;
   std::string valid_;
   // A blank frame has come, and the complete ones have not ended.
-  bool is_mending_ = false;
+  bool follows_blank_ = false;
 };
 
 }  // namespace quorate::format

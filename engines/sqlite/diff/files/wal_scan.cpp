@@ -6,23 +6,24 @@
 namespace quorate::diff {
 namespace {
 
-std::optional<format::WalFile> wal_in(VolumeImage& image, const InodeRow& wal) {
+std::optional<format::WalFile> wal_in(VolumeImage& image, const InodeRow& wal,
+                                      std::string_view header) {
   return format::WalFile::parse(
-      image.read(wal, 0, format::kWalHeaderBytes),
-      [&](std::uint64_t at, std::size_t size) { return image.read(wal, at, size); });
+      header, [&](std::uint64_t at, std::size_t size) { return image.read(wal, at, size); });
 }
 
 }  // namespace
 
 std::optional<WalScan> WalScan::begin(VolumeImage& image, const InodeRow& wal) {
-  const std::optional<format::WalFile> file = wal_in(image, wal);
+  const std::optional<format::WalFile> file =
+      wal_in(image, wal, image.read(wal, 0, format::kWalHeaderBytes));
   return file ? std::optional(WalScan(*file)) : std::nullopt;
 }
 
 PageOffsets WalScan::advance(VolumeImage& image, const InodeRow& wal) {
   PageOffsets committed;
   PageOffsets pending;
-  const std::optional<format::WalFile> file = wal_in(image, wal);
+  const std::optional<format::WalFile> file = wal_in(image, wal, header_);
   for (format::WalScanner frame = last_commit_; file && frame.next(*file, wal.wal_commit_end);) {
     pending[frame.page()] = layout_.page_of(frame.frames() - 1).begin;
     if (frame.commit_pages() == 0) continue;
