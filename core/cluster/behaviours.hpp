@@ -1,5 +1,6 @@
-// Names each behaviour that the setting `compatibility` chooses. Other code asks for a behaviour,
-// and never compares releases. docs/operating/upgrading.md describes them for users.
+// Names each behaviour that the setting `compatibility` chooses. Only the defaults of CSV
+// (csv_compat.hpp) and the fields that strict clients do not get (added_fields.hpp) have tables of
+// their own. docs/operating/upgrading.md describes them for users.
 #pragma once
 
 #include "core/cluster/compatibility.hpp"

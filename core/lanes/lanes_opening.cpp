@@ -1,5 +1,7 @@
 #include "core/lanes/lanes_opening.hpp"
 
+#include <algorithm>
+
 #include "core/legacy/state_in_main.hpp"
 #include "core/storage/file.hpp"
 

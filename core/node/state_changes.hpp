@@ -29,8 +29,8 @@ class StateChanges {
   static bool takes(const CallBody& call);
   // The catalog must have all entries that were committed when the call arrived.
   void serve(CallBody call, std::int64_t deadline_us, CallAnswer done);
-  // Raises Membership::format to this, unless that has been
-  // done. Error: node_unavailable, which names a member that is away or runs an earlier release.
+  // Raises Membership::format to this, unless that has been done. Error: node_unavailable, which
+  // names a member that is away or runs an earlier release.
   void upgrade(ClusterFormat format, std::int64_t deadline_us, Done done);
   // Brings the spare copy up to date, one entry at a time.
   void maintain();

@@ -79,7 +79,7 @@ class DatabaseRecovery {
     membership.format = std::max(membership.format, begun.format);
     if (former_.catalog.knows_cluster() ||
         (log_.base() && log_.base()->membership.format >= ClusterFormat::catalog))
-      membership.format = ClusterFormat::catalog;
+      membership.format = std::max(membership.format, ClusterFormat::catalog);
     membership.settings = next_.cluster().settings;
     next_.begin_cluster(membership);
     done = log.write({.hard_state = HardState{.term = end_.term, .voted_for = {}}});

@@ -54,7 +54,7 @@ inline void expect_ok(const Result<void>& result) {
   REQUIRE(result.has_value());
 }
 
-// The tests' name for SQLite with EngineOptions::policy.
+// The tests' name for SQLite with kPlainPolicy.
 inline constexpr const char* kPlainSqlite = "plain sqlite";
 
 // Returns the names of the engines that Quorate replicates, and kPlainSqlite.

@@ -1,6 +1,6 @@
 #include "clients/volume/kernel/page_versions.hpp"
 
-#include "engines/sqlite/pages/layout/page_layout.hpp"
+#include "engines/sqlite/format/database_header.hpp"
 
 namespace quorate::volume {
 namespace {

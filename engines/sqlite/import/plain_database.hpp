@@ -1,4 +1,4 @@
-// Opens and creates the files of a plain database (pages/header_stamp.hpp).
+// Opens and creates the files of a plain database (pages/layout/header_stamp.hpp).
 //
 // Everything here throws SQLite::Exception and ThrownError.
 #pragma once

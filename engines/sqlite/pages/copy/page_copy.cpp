@@ -44,7 +44,7 @@ PageCopy::PageCopy(const std::filesystem::path& file, OwnRow row, PageNumber own
   log_.take_restart();
   watch_.check_file_is_current(log_base_);
   // Only a file that was another program's can have free pages which were never written.
-  if (!layout().policy().has_own_table || log_base_ != 0) watch_.check_has_all_pages(layout());
+  if (layout().policy().serves_applications || log_base_ != 0) watch_.check_has_all_pages(layout());
   const OwnRow in_file = this->row();
   try {
     open_state();
