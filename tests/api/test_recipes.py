@@ -76,9 +76,13 @@ def follow(page, server, tmp_path):
     return answers
 
 
-def test_the_readme_from_top_to_bottom(make_server, tmp_path):
-    written, read = follow(ROOT / "README.md", make_server(), tmp_path)
+def follow_readme(server, tmp_path):
+    written, read = follow(ROOT / "README.md", server, tmp_path)
     assert '"rows_affected":1' in written and '"rows":[[1,"Hello"]]' in read
+
+
+def test_the_readme_from_top_to_bottom(make_server, tmp_path):
+    follow_readme(make_server(), tmp_path)
 
 
 def test_the_tour_from_top_to_bottom(make_server, tmp_path):

@@ -11,7 +11,7 @@ import requests
 sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[1] / name) for name in ("api", "..")]
 
 from s3_server import BUCKET, KEY, SECRET, s3_server  # noqa: E402
-from test_recipes import ROOT, follow  # noqa: E402
+from test_recipes import ROOT, follow, follow_readme  # noqa: E402
 
 from tests.harness.commands import run  # noqa: E402
 from tests.harness.ports import free_port  # noqa: E402
@@ -86,6 +86,11 @@ def test_it_has_the_server_that_was_just_built(container):
 def test_it_has_the_programs_of_a_mount_and_its_probe(container):
     for program in ("fusermount3", "mountpoint", "setpriv"):
         assert program in buildah("run", container.name, "--", program, "--version")
+
+
+def test_it_runs_the_readme(container, tmp_path):
+    container.serve()
+    follow_readme(container, tmp_path)
 
 
 def test_it_runs_the_tour_and_keeps_the_rows_in_its_volume(container, tmp_path):

@@ -47,7 +47,7 @@ def test_the_archive_has_the_files_that_its_compose_files_mount(installed):
     assert mounted and mounted <= {file.name for file in deploy.iterdir()}
 
 
-def test_the_archive_runs_the_tour_in_an_empty_root(in_empty_root, tmp_path):
+def test_the_archive_runs_the_tour_and_the_readme_in_an_empty_root(in_empty_root, tmp_path):
     follow_tour(in_empty_root, tmp_path)
     assert (tmp_path / "root/quorate-data/n1/data.db").exists()
 
@@ -119,7 +119,7 @@ def test_a_launcher_that_was_copied_alone_says_so(installed, tmp_path):
     assert done.returncode == 127 and "link to bin/quorate instead of copying it" in done.stderr
 
 
-def test_the_package_runs_the_tour(dist, tmp_path):
+def test_the_package_runs_the_tour_and_the_readme(dist, tmp_path):
     (package,) = dist.glob(f"quorate_{VERSION}-1.deb{DEBIAN}_*.deb")
     run("dpkg-deb", "--extract", package, tmp_path / "package")
     follow_tour([tmp_path / "package/usr/bin/quorate"], tmp_path)

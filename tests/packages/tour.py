@@ -1,4 +1,4 @@
-"""usage: tour.py URL: follows the tour in the current directory, with a server that has no tables yet.
+"""usage: tour.py URL: follows the tour and the README in the current directory, with a server that has no tables yet.
 
 It is a program, because the API tests' modules need their own conftest.py."""
 
@@ -8,7 +8,9 @@ import types
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "api"))
 
-from test_recipes import ROOT, follow
+from test_recipes import ROOT, follow, follow_readme
 
-answers = follow(ROOT / "docs/start/tour.md", types.SimpleNamespace(url=sys.argv[1]), pathlib.Path.cwd())
+server = types.SimpleNamespace(url=sys.argv[1])
+answers = follow(ROOT / "docs/start/tour.md", server, pathlib.Path.cwd())
 assert any('"version":4' in each for each in answers), answers
+follow_readme(server, pathlib.Path.cwd())
