@@ -1,14 +1,95 @@
 """A cluster of the last release, whose binary QUORATE_LAST_RELEASE names, is upgraded under that release's host."""
 
 import contextlib
+import http.client
 import os
 import pathlib
+import sys
+import uuid
+from concurrent.futures import ThreadPoolExecutor
+from threading import Event
 
 from test_edits import CHANGE_ROWS, FILL
-from volumes import BINARY, Cluster, Host, check_equal, urls_of
+from volumes import BINARY, PATIENCE_S, Cluster, Host, check_equal, free_ports, urls_of, wait_until
 
 # isort: split
 from test_upgrade_under_mount import FLAGS, restart
+
+from tests.harness.paths import ROOT
+from tests.machines.writer import WRITES_OF_PROGRESS, fetch
+
+PAUSE_S = 0.02
+CHECK_INTEGRITY = "import sqlite3; print(*sqlite3.connect('uploads.db').execute('PRAGMA integrity_check').fetchone())"
+
+
+class Uploader:
+    """Keeps uploading to deploy/uploads.py, which stores a file and a row for each upload."""
+
+    def __init__(self, port):
+        self._port, self._is_closed, self._acknowledged = port, Event(), []
+        self._thread = ThreadPoolExecutor(1).submit(self._upload)
+
+    def wait_for_progress(self):
+        goal = len(self._acknowledged) + WRITES_OF_PROGRESS
+        assert wait_until(lambda: len(self._acknowledged) >= goal, PATIENCE_S)
+
+    def lost(self):
+        return [path for path, text in self._acknowledged if self._fetch(path) != text]
+
+    def close(self):
+        self._is_closed.set()
+        self._thread.result()
+
+    def _fetch(self, path, body=None):
+        return fetch(http.client.HTTPConnection("127.0.0.1", self._port, timeout=PATIENCE_S), path, body)
+
+    def _upload(self):
+        while not self._is_closed.wait(PAUSE_S):
+            text = uuid.uuid4().hex
+            if path := self._fetch("/", text):
+                self._acknowledged.append((path.strip(), text))
+
+
+def test_all_nodes_and_then_all_hosts_are_upgraded_under_writes(tmp_path):
+    last_release = pathlib.Path(os.environ["QUORATE_LAST_RELEASE"])
+    with contextlib.ExitStack() as stack:
+        cluster = stack.enter_context(contextlib.closing(Cluster(tmp_path, flags=FLAGS)))
+        port, _ = free_ports(cluster)
+        application = [sys.executable, ROOT / "deploy/uploads.py", "{dir}", f"127.0.0.1:{port}"]
+        first, second = hosts = [Host(urls_of(cluster), tmp_path, name, "files", command=application)
+                                 for name in ("first", "second")]
+        uploader = stack.enter_context(contextlib.closing(Uploader(port)))
+        for node in cluster:
+            node.binary = last_release
+        for host in hosts:
+            stack.callback(host.close)
+            host.command[host.command.index(BINARY)] = last_release
+        cluster.start()
+        first.start()
+        second.start(waits=False).wait_standby()
+        uploader.wait_for_progress()
+
+        for node in cluster:
+            restart(cluster, node, BINARY)
+            uploader.wait_for_progress()
+        # The standby goes first. When the owner stops, it takes over.
+        for host, owner in (second, first), (first, second):
+            host.stop()
+            owner.wait_owner()
+            host.command[host.command.index(last_release)] = BINARY
+            host.start(waits=False).wait_standby()
+            uploader.wait_for_progress()
+        processes = [each.process.pid for each in (*cluster, *hosts)]
+        assert all(os.path.samefile(f"/proc/{pid}/exe", BINARY) for pid in processes)
+
+        # The first host continues from the cache that the last release wrote as an owner.
+        second.stop()
+        first.wait_owner()
+        uploader.wait_for_progress()
+        uploader.close()
+        assert uploader.lost() == []
+        assert first.python(CHECK_INTEGRITY) == "ok\n"
+        check_equal(cluster, "files")
 
 
 def test_nodes_and_hosts_of_both_releases_share_a_volume(tmp_path):
