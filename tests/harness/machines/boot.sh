@@ -12,7 +12,7 @@ if (($# == 0)); then
   exec unshare --mount --cgroup --pid --fork --kill-child --mount-proc "$0" unshared
 fi
 
-mkdir -p changes work root disk
+mkdir -p changes work root disk ../shared
 # systemd-nspawn must see the machine's cgroup as the root, and no hierarchy of version 1.
 mount -t cgroup2 none root
 umount --recursive /sys/fs/cgroup
@@ -28,4 +28,5 @@ export SYSTEMD_NSPAWN_API_VFS_WRITABLE=network SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=
 exec "$libraries"/ld-linux-*.so.? --library-path "$libraries:$libraries/systemd" "$SYSTEM/usr/bin/systemd-nspawn" \
   --boot --directory=root --machine="$NAME" --uuid="$(printf '%032x' "$NUMBER")" --register=no --keep-unit \
   --link-journal=no --resolv-conf=off --timezone=off --console=read-only --network-namespace-path=/proc/self/ns/net \
-  --capability=CAP_NET_ADMIN --system-call-filter='@keyring bpf' --bind="$PWD/disk:/disk"
+  --capability=CAP_NET_ADMIN --system-call-filter='@keyring bpf' --bind="$PWD/disk:/disk" \
+  --bind="${PWD%/*}/shared:/shared"

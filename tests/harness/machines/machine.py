@@ -22,7 +22,10 @@ JOURNAL_LINES = 60
 
 
 class Machine:
-    """Machine 1 is named m1, and has the address 10.0.0.1. Its files last as long as the lab."""
+    """Machine 1 is named m1, and has the address 10.0.0.1. Its files last as long as the lab.
+
+    All machines of a lab have the same directory /shared, as if from a file server. A cut link does not affect it.
+    """
 
     def __init__(self, number: int, workspace: Workspace, switch: Switch, transcript: Transcript) -> None:
         self.name, self.address = f"m{number}", f"{SUBNET}.{number}"
@@ -69,6 +72,17 @@ class Machine:
         with contextlib.suppress(OSError):
             return f"-- {address}\n" in Path(f"/proc/{self._init_pid}/net/fib_trie").read_text()
         return False
+
+    def processes_of(self, unit: str) -> list[int]:
+        """Returns the ids that a service's processes have on this computer. Any thread may call it, at any time."""
+        with contextlib.suppress(OSError):
+            return [int(pid) for listing in self._cgroup.glob(f"payload/system.slice/**/{unit}.service/cgroup.procs")
+                    for pid in listing.read_text().split()]
+        return []
+
+    def path_of(self, path: str) -> Path:
+        """Returns where this computer sees a file of the machine, until that halts."""
+        return Path(f"/proc/{self._init_pid}/root{path}")
 
     def put(self, path: str, content: Path | str) -> None:
         """Writes a text, or a copy of a file of this computer, and creates the directories above it."""
