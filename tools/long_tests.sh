@@ -62,6 +62,12 @@ command_soak() {
   exec /usr/bin/python3 tests/cluster/soak.py "$@"
 }
 
+command_soak_machines() {
+  prepare release machines
+  # A busy computer must not end a run of hours.
+  QUORATE_TEST_PATIENCE_S=${QUORATE_TEST_PATIENCE_S:-600} exec /usr/bin/python3 -m tests.machines.soak "$@"
+}
+
 command_fuzz() {
   install_packages "${BUILD_PACKAGES[@]}" "${SANITIZER_PACKAGES[@]}"
   build fuzz tests/fuzz/all

@@ -310,8 +310,9 @@ install_for_group() {
       ;;
     machines)
       ((EUID == 0)) || die "the group 'machines' needs root"
-      install_packages debootstrap iproute2 procps
+      install_packages debootstrap iproute2 procps python3-venv
       install_docker_programs
+      install_tool matplotlib "$MATPLOTLIB" get_matplotlib
       ;;
     image)
       install_packages buildah debootstrap

@@ -1,0 +1,75 @@
+"""Judges whether the usage in a soak stayed flat: `python3 -m tests.machines.soak_flatness usage.csv`.
+
+The first quarter of the run is the warm-up. The median of the last quarter may exceed the 90th percentile of the second
+quarter by 10%, plus 2 MiB or 4 descriptors. The percentile allows for logs and backups, which grow and shrink in steps.
+"""
+
+import collections
+import csv
+import statistics
+import sys
+from collections.abc import Callable
+from pathlib import Path
+
+MAY_GROW = 1.1
+# The columns, and the slack of each beyond that factor.
+QUANTITIES = {"resident_mib": 2, "anonymous_mib": 2, "descriptors": 4, "disk_mib": 2}
+SPARED = "m1"
+# A shorter warm-up ends before the first backups expire.
+SHORTEST_RUN_S = 55 * 60
+FEWEST_SAMPLES = 10
+
+Rows = list[dict[str, str]]
+
+
+def load(path: Path) -> dict[tuple[str, str], Rows]:
+    """Returns the rows of each service and machine."""
+    series = collections.defaultdict(list)
+    with path.open(newline="") as file:
+        for row in csv.DictReader(file):
+            series[row["service"], row["machine"]].append(row)
+    return dict(series)
+
+
+def duration_s(series: dict[tuple[str, str], Rows]) -> float:
+    return max((float(rows[-1]["seconds"]) for rows in series.values()), default=0)
+
+
+def values_between(rows: Rows, quantity: str, from_s: float, to_s: float) -> list[float]:
+    return [float(row[quantity]) for row in rows if from_s < float(row["seconds"]) <= to_s]
+
+
+def compare(rows: Rows, quantity: str, end_s: float) -> tuple[bool, str]:
+    """Returns whether it is flat, and the figures."""
+    early = values_between(rows, quantity, end_s / 4, end_s / 2)
+    late = values_between(rows, quantity, end_s * 3 / 4, end_s)
+    if min(len(early), len(late)) < FEWEST_SAMPLES:
+        return False, "too few samples"
+    before, after = statistics.quantiles(early, n=10, method="inclusive")[-1], statistics.median(late)
+    limit = before * MAY_GROW + QUANTITIES[quantity]
+    return after <= limit, (f"early median {statistics.median(early):6.1f}, 90th percentile {before:6.1f}; "
+                            f"late median {after:6.1f}, limit {limit:6.1f}")
+
+
+def judge(path: Path, report: Callable[[str], None] = print) -> list[str] | None:
+    """Reports the figures and the verdict. Returns what is not flat, or None if the run is too short to tell."""
+    series, problems = load(path), []
+    if (end_s := duration_s(series)) < SHORTEST_RUN_S:
+        report(f"usage: not judged, since the run took less than {SHORTEST_RUN_S // 60} minutes")
+        return None
+    for (service, machine), rows in sorted(series.items()):
+        for quantity in filter(rows[0].get, QUANTITIES):
+            is_flat, figures = compare(rows, quantity, end_s)
+            report(f"{service:6} {machine:6} {quantity:13} {figures}{'' if is_flat else '  NOT FLAT'}")
+            if not is_flat:
+                problems.append(f"{quantity} of the {service} on {machine}")
+        # The project's host executes itself again at each move. That resets its memory, but not its descriptors.
+        identity = "pid" if service == "host" else "stack"
+        if machine == SPARED and len({row[identity] for row in rows if float(row["seconds"]) > end_s / 4}) > 1:
+            problems.append(f"the {service} on {machine} restarted, which would hide a leak")
+    report(f"usage: NOT FLAT: {'; '.join(problems)}" if problems else f"usage: flat over {end_s / 60:.0f} minutes")
+    return problems
+
+
+if __name__ == "__main__":
+    sys.exit(0 if judge(Path(sys.argv[1])) == [] else 1)

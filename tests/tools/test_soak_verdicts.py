@@ -1,0 +1,87 @@
+"""The checks of `./dev soak-machines` fail when they should: on growth, on a restart that hides it, and on a loss."""
+
+import csv
+
+import pytest
+
+from tests.machines.soak_flatness import QUANTITIES, judge
+from tests.machines.soak_stores import complete_uploads
+from tests.machines.soak_usage import COLUMNS
+from tests.machines.soak_writer import SoakWriter
+
+
+def verdict(directory, minutes=120, **curves):
+    """Each curve gives a column's value for a minute. The other columns are constant."""
+    with (directory / "usage.csv").open("w") as file:
+        table = csv.DictWriter(file, COLUMNS)
+        table.writeheader()
+        for seconds in range(15, 60 * minutes, 15):
+            row = {"seconds": seconds, "machine": "m1", "service": "node"} | dict.fromkeys(QUANTITIES, 50)
+            table.writerow(row | {column: curve(seconds / 60) for column, curve in curves.items()})
+    return judge(directory / "usage.csv")
+
+
+def test_a_warm_up_a_sawtooth_and_a_spike_are_flat(tmp_path):
+    assert verdict(tmp_path, resident_mib=lambda minute: min(minute, 25), disk_mib=lambda minute: minute % 16,
+                   descriptors=lambda minute: 500 if minute == 110 else 50) == []
+
+
+@pytest.mark.parametrize("quantity", QUANTITIES)
+def test_steady_growth_is_not_flat(tmp_path, quantity):
+    assert verdict(tmp_path, **{quantity: lambda minute: 50 + minute / 4}) == [f"{quantity} of the node on m1"]
+
+
+def test_a_restart_on_the_spared_machine_fails(tmp_path):
+    [problem] = verdict(tmp_path, stack=lambda minute: 7 if minute < 70 else 8)
+    assert "restarted" in problem
+
+
+def test_a_service_that_stays_down_fails(tmp_path):
+    assert verdict(tmp_path, machine=lambda minute: "m2" if minute < 70 else "m3")
+
+
+def test_a_short_run_gets_no_verdict(tmp_path):
+    assert verdict(tmp_path, minutes=10) is None
+
+
+class Names(set):
+    """A store that keeps every write, even one that it does not acknowledge."""
+
+    acknowledges = True
+
+    def add(self, name):
+        super().add(name)
+        return self.acknowledges
+
+    def remove(self, names):
+        self.difference_update(names)
+
+    def read(self):
+        return set(self)
+
+
+@pytest.mark.parametrize("keep_s", [0, 1000], ids=["expired", "live"])
+def test_a_missing_write_is_lost(keep_s):
+    store, reports = Names(), []
+    writer = SoakWriter("rows", store, keep_s, reports.append)
+    for _ in range(3):
+        writer.write()
+    missing = store.pop()
+    writer.audit()
+    writer.audit()
+    assert writer.lost == {missing} and len(reports) == 1 and len(store) == (2 if keep_s else 0)
+
+
+def test_a_write_that_was_not_acknowledged_may_be_missing_and_is_deleted():
+    store = Names()
+    store.acknowledges = False
+    writer = SoakWriter("rows", store, 1000, print)
+    writer.write()
+    writer.write()
+    store.pop()
+    writer.audit()
+    assert not writer.lost and not store
+
+
+def test_an_upload_needs_both_of_its_files():
+    assert complete_uploads("one\nw1\nw2\nw1\n") == {"w1"}
