@@ -13,6 +13,8 @@ MANUAL = sorted(page for page in DOCS.rglob("*.md") if "node_modules" not in pag
 PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("clients/*/README.md"), *MANUAL])
 NARRATIVE = [page for page in MANUAL if page.parent.name in ("start", "concepts", "guides", "operating")]
 MAX_README_LINES = 110
+MAX_MANUAL_WORDS = 100_000
+MAX_ARCHITECTURE_WORDS = 1_500
 MAX_NARRATIVE_WORDS = 42_000
 # About 900, with room for a correction.
 MAX_GUIDE_WORDS = 950
@@ -90,6 +92,16 @@ def test_every_page_is_in_the_index():
 
 def test_the_readme_is_short():
     assert len((ROOT / "README.md").read_text().splitlines()) <= MAX_README_LINES
+
+
+def test_the_manual_is_short():
+    words = sum(len(page.read_text().split()) for page in MANUAL)
+    assert words <= MAX_MANUAL_WORDS, "Cut what repeats, never the words that make a sentence clear."
+
+
+def test_the_architecture_is_short():
+    words = len((ROOT / "ARCHITECTURE.md").read_text().split())
+    assert words <= MAX_ARCHITECTURE_WORDS, "Move the details to docs/internals."
 
 
 def test_the_guides_are_short():
