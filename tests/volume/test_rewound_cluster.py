@@ -95,6 +95,64 @@ def test_an_owner_that_was_stopped_during_the_outage_does_so_at_its_next_start(c
     assert (aside / "file").read_text() == "newer\n" and not (aside / "gone").exists()
 
 
+def move_to_another_cluster(cluster, name, host):
+    """Replaces the cluster with a new one at the same address, which has an empty volume of that name."""
+    cluster.stop()
+    shutil.rmtree(cluster["n1"].volume.path)
+    cluster["n1"].volume.path.mkdir()
+    cluster.start()
+    assert host().stop() == 0
+
+
+@pytest.mark.parametrize("is_standby", [False, True])
+@pytest.mark.parametrize("is_replaced", [False, True])
+def test_a_host_that_stopped_in_order_keeps_what_the_cluster_has_lost(cluster, name, host, standby, connect, tmp_path,
+                                                                      is_standby, is_replaced):
+    owner = host(lease_ms=SHORT_LEASE_MS)
+    copy_node(cluster, tmp_path / "copy")
+    restore = with_newer_files(cluster, name, owner)
+    connect(owner / "app.db").run("PRAGMA journal_mode = WAL", "CREATE TABLE t AS SELECT 7")
+    owner.shell("rm app.db-shm")
+    newer = owner.shell(LISTING.format("."))
+    survivor = standby() if is_standby else owner
+    if is_standby:
+        with outage(cluster):
+            assert survivor.stop() == 0
+            owner.close()
+    else:
+        assert owner.stop() == 0
+    if is_replaced:
+        move_to_another_cluster(cluster, name, host)
+        restore()
+    else:
+        put_back(cluster, tmp_path / "copy")
+    assert survivor.start().shell("cat file || true") == ("older\n" if is_replaced else "")
+    [aside] = directories_set_aside(survivor)
+    assert survivor.shell(LISTING.format(aside)) == newer
+    assert connect(aside / "app.db").value("SELECT * FROM t") == 7
+
+
+def test_so_it_does_if_a_new_cluster_has_passed_its_version(cluster, name, host):
+    owner = host()
+    restore = with_newer_files(cluster, name, owner)
+    assert owner.stop() == 0
+    move_to_another_cluster(cluster, name, host)
+    restore()
+    first = host()
+    first.shell("for number in $(seq 100); do echo > $number; done")
+    assert first.stop() == 0
+    [aside] = directories_set_aside(owner.start())
+    assert (aside / "file").read_text() == "newer\n"
+
+
+def test_a_standby_that_has_only_missed_changes_sets_nothing_aside(host, standby):
+    owner = host()
+    stopped = standby()
+    assert stopped.stop() == 0
+    owner.shell("echo missed > file")
+    assert not directories_set_aside(stopped.start(waits=False).wait_standby())
+
+
 def test_a_killed_owner_keeps_the_bytes_under_numbers(cluster, name, host):
     owner = host(lease_ms=SHORT_LEASE_MS)
     restore = with_newer_files(cluster, name, owner)

@@ -36,7 +36,7 @@ Result<void> copy_and_verify(const ClusterClient& cluster, const FoundVolume& vo
                              const SourceTree& source, const ImportOptions& options) {
   const Result<VolumeCache> cache = VolumeCache::open(options.cache, options.directory);
   if (!cache) return fail(cache);
-  const OwnerNote note(*cache, options.name);
+  const HostNote note(*cache, options.name, ask_cluster_id(cluster));
   if (auto kept = keep_newer_files(note, volume.state, false); !kept) return kept;
   VolumeHold hold(cluster, volume.address, options.lease);
   if (auto started = hold.start(options.directory); !started) return started;

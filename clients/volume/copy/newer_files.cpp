@@ -55,7 +55,7 @@ Result<void> move_numbered_files(const VolumeCache& cache, const std::filesystem
   return {};
 }
 
-Result<void> set_aside_newer_files(const OwnerNote& note, const std::atomic<bool>& is_cancelled) {
+Result<void> set_aside_newer_files(const HostNote& note, const std::atomic<bool>& is_cancelled) {
   const VolumeCache& cache = note.cache();
   const std::filesystem::path work = cache.path / "incomplete-set-aside";
   std::error_code ignored;
@@ -79,10 +79,10 @@ Result<void> set_aside_newer_files(const OwnerNote& note, const std::atomic<bool
 
 }  // namespace
 
-Result<void> keep_newer_files(const OwnerNote& note, const VolumeState& state,
+Result<void> keep_newer_files(const HostNote& note, const VolumeState& state,
                               const std::atomic<bool>& is_cancelled) {
   if (note.is_ahead_of(state)) {
-    spdlog::info("The volume was restored while this host owned it. Setting its files aside.");
+    spdlog::info("The volume has gone back to an earlier state. Setting this host's files aside.");
     if (const Result<void> kept = set_aside_newer_files(note, is_cancelled); !kept) {
       return fail(
           kept.error().code,

@@ -49,6 +49,7 @@ class HostProcess {
     signals_.set_cancelling(false);
     if (!owns.value_or(false)) {
       if (standby_ && standby_->may_own()) release_volume(parts());
+      if (follower_) note_followed_files();
       if (owns || signals_.is_stop_requested()) return OwnershipEnd();
       return fail(owns);
     }
@@ -58,14 +59,26 @@ class HostProcess {
     ownership_.emplace(parts(), follower_->into_tree(tree));
     has_ownership_ = true;
     watch_->follow(ownership_->tree());
-    write_note(nullptr);
+    write_note(HostNote::Kind::interrupted, ownership_->state(), nullptr);
     Result<OwnershipEnd> end = ownership_->run();
-    if (end && end->is_released) {
-      note().remove();
+    if (!end || !end->is_released) {
+      write_note(HostNote::Kind::interrupted, ownership_->state(), &ownership_->tree());
+    } else if (end->kind == OwnershipEnd::Kind::exited) {
+      write_note(HostNote::Kind::settled, ownership_->state(), &ownership_->tree());
     } else {
-      write_note(&ownership_->tree());
+      note_->remove();
     }
     return end;
+  }
+
+  // Ends the follower's use. Its names fit the files only while it is current.
+  void note_followed_files() {
+    FollowerProgress progress = follower_->progress();
+    if (progress.version == 0) return;
+    progress.state.version = progress.version;
+    const std::unique_ptr<VolumeTree> tree =
+        progress.is_current ? follower_->into_tree({}) : nullptr;
+    write_note(HostNote::Kind::settled, progress.state, tree.get());
   }
 
   std::optional<bool> can_be_succeeded() const {
@@ -83,11 +96,9 @@ class HostProcess {
     mended_check_due_ = fuse::Clock::now() + kMendedCheckPause;
   }
 
-  OwnerNote note() const { return {cache_, options_.name}; }
-
   // The volume does not depend on it.
-  void write_note(VolumeTree* tree) const {
-    if (const Result<void> written = note().write(ownership_->state(), tree); !written)
+  void write_note(HostNote::Kind kind, const VolumeState& state, VolumeTree* tree) const {
+    if (const Result<void> written = note_->write(kind, state, tree); !written)
       spdlog::warn("{}", written.error().message);
   }
 
@@ -126,7 +137,8 @@ class HostProcess {
     cache_ = std::move(*cache);
     const Result<FoundVolume> volume = opening.find_or_create();
     if (!volume) return fail(volume);
-    if (auto kept = opening.keep_newer_files(note(), volume->state); !kept) return kept;
+    note_.emplace(cache_, options_.name, ask_cluster_id(cluster_));
+    if (auto kept = opening.keep_newer_files(*note_, volume->state); !kept) return kept;
     follower_ = create_follower(cache_, link_.emplace(cluster_, volume->address));
     standby_.emplace(parts(), *follower_,
                      StandbyOptions{.yields = options_.yields,
@@ -178,6 +190,7 @@ class HostProcess {
   ClusterClient cluster_{*server_.nodes(), server_.options.authorization, signals_.is_cancelled()};
   fuse::MountLease lease_{cluster_, options_.lease};
   VolumeCache cache_;
+  std::optional<HostNote> note_;
   std::optional<ClusterVolume> link_;
   std::unique_ptr<Follower> follower_;
   std::optional<Standby> standby_;

@@ -92,8 +92,7 @@ Result<FoundVolume> VolumeOpening::find_or_create() const {
   return found;
 }
 
-Result<void> VolumeOpening::keep_newer_files(const OwnerNote& note,
-                                             const VolumeState& state) const {
+Result<void> VolumeOpening::keep_newer_files(const HostNote& note, const VolumeState& state) const {
   std::atomic<bool> is_cancelled = false;
   const std::jthread watch = repeat_in_background([&](const std::stop_token&) {
     is_cancelled = application_.poll_stop_request();

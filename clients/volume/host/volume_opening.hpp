@@ -6,7 +6,7 @@
 
 #include "clients/cpp/api_client.hpp"
 #include "clients/volume/copy/directory_import.hpp"
-#include "clients/volume/copy/owner_note.hpp"
+#include "clients/volume/copy/host_note.hpp"
 #include "clients/volume/host/host_options.hpp"
 #include "clients/volume/host/hosted_application.hpp"
 #include "clients/volume/link/cluster_volume.hpp"
@@ -34,7 +34,7 @@ class VolumeOpening {
   // Does not create a volume that this cache has held, or one that another host is to import.
   Result<FoundVolume> find_or_create() const;
   // See newer_files.hpp. A request to stop cancels it.
-  Result<void> keep_newer_files(const OwnerNote& note, const VolumeState& state) const;
+  Result<void> keep_newer_files(const HostNote& note, const VolumeState& state) const;
   // Repeats the attempt while its error may pass.
   Result<void> persist(const std::function<Result<void>()>& attempt) const;
 

@@ -1,6 +1,7 @@
 #include "clients/volume/link/cluster_volume.hpp"
 
 #include "clients/cpp/database_list.hpp"
+#include "clients/cpp/known_members.hpp"
 #include "core/cluster/database_info.hpp"
 #include "core/util/backoff.hpp"
 #include "core/util/error_reason.hpp"
@@ -67,6 +68,14 @@ Result<FoundVolume> find_or_create_volume(const ClusterClient& cluster, const st
   if (!address) return fail(address);
   ClusterVolume link(cluster, *address);
   return reach_volume(*address, deadline, [&] { return link.try_step({creation}); });
+}
+
+std::string ask_cluster_id(const ClusterClient& cluster) {
+  const Result<std::string> response =
+      cluster.try_for_body({.method = "GET", .path = kIdentityPath, .resending = Resending::safe});
+  const JsonTree identity = JsonTree::parse(response.value_or(""), nullptr, false);
+  const JsonTree id = identity.is_object() ? identity.value("cluster_id", JsonTree()) : JsonTree();
+  return id.is_string() ? id.get<std::string>() : "";
 }
 
 Result<std::string> ClusterVolume::post(std::string_view route, std::string body,

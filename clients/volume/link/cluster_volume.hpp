@@ -35,6 +35,9 @@ Result<FoundVolume> find_volume(const ClusterClient& cluster, const std::string&
 Result<FoundVolume> find_or_create_volume(const ClusterClient& cluster, const std::string& name,
                                           CreateStep creation, SteadyTime deadline);
 
+// Asks once, and returns an empty text after any failure.
+std::string ask_cluster_id(const ClusterClient& cluster);
+
 class ClusterVolume final : public VolumeLink {
  public:
   // The client must outlive it.

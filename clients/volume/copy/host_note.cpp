@@ -1,4 +1,4 @@
-#include "clients/volume/copy/owner_note.hpp"
+#include "clients/volume/copy/host_note.hpp"
 
 #include "clients/cpp/whole_write.hpp"
 #include "clients/volume/sync/cache_scan.hpp"
@@ -8,8 +8,8 @@
 namespace quorate::volume {
 namespace {
 
-constexpr std::uint8_t kOwnerNoteFormat = 1;
-constexpr std::size_t kMaxOwnerNoteHeadBytes = 4'096;
+constexpr std::uint8_t kHostNoteFormat = 1;
+constexpr std::size_t kMaxHostNoteHeadBytes = 4'096;
 
 // Returns false if there are none, or if they form no tree.
 bool get_noted_rows(Decoder& in, VolumeState state, TreeReplica& replica) {
@@ -29,14 +29,15 @@ bool get_noted_rows(Decoder& in, VolumeState state, TreeReplica& replica) {
 
 }  // namespace
 
-std::filesystem::path OwnerNote::path() const {
-  return cache_.path / "owner";
+std::filesystem::path HostNote::path() const {
+  return cache_.path / "note";
 }
 
 // Like the files that it describes, it is not flushed.
-Result<void> OwnerNote::write(const VolumeState& state, VolumeTree* tree) const {
+Result<void> HostNote::write(Kind kind, const VolumeState& state, VolumeTree* tree) const {
   Encoder out;
-  put_all(out, kOwnerNoteFormat, std::string_view(volume_));
+  put_all(out, kHostNoteFormat, std::string_view(volume_), kind == Kind::settled,
+          std::string_view(cluster_id_));
   put_state(out, state);
   if (tree != nullptr) {
     tree->visit_rows([&](const Change& row) {
@@ -53,27 +54,36 @@ Result<void> OwnerNote::write(const VolumeState& state, VolumeTree* tree) const 
   return file_error("write", path());
 }
 
-void OwnerNote::remove() const {
+void HostNote::remove() const {
   ::unlink(path().c_str());
 }
 
-std::optional<VolumeState> OwnerNote::get_head(Decoder& in) const {
-  if (in.get<std::uint8_t>() != kOwnerNoteFormat || in.get_view() != volume_) return std::nullopt;
-  VolumeState state = get_state(in);
+std::optional<HostNote::Head> HostNote::get_head(Decoder& in) const {
+  if (in.get<std::uint8_t>() != kHostNoteFormat || in.get_view() != volume_) return std::nullopt;
+  Head head{.kind = in.get_bool() ? Kind::settled : Kind::interrupted,
+            .cluster_id = std::string(in.get_view()),
+            .state = get_state(in)};
   if (in.failed()) return std::nullopt;
-  return state;
+  return head;
 }
 
-bool OwnerNote::is_ahead_of(const VolumeState& state) const {
+bool HostNote::is_ahead_of(const VolumeState& state) const {
   std::string head;
   const File file(path(), O_RDONLY);
-  if (!file.is_open() || !read_at(file, 0, kMaxOwnerNoteHeadBytes, head)) return false;
+  if (!file.is_open() || !read_at(file, 0, kMaxHostNoteHeadBytes, head)) return false;
   Decoder in(head);
-  const std::optional<VolumeState> noted = get_head(in);
-  return noted && (noted->epoch != state.epoch || noted->version > state.version);
+  const std::optional<Head> noted = get_head(in);
+  if (!noted) return false;
+  const bool is_restored = noted->state.epoch != state.epoch;
+  const bool is_later = noted->state.version > state.version;
+  if (noted->kind == Kind::interrupted) return is_restored || is_later;
+  if (cluster_id_.empty() || noted->cluster_id.empty()) return is_later;
+  // Another cluster may have passed the noted version with other changes.
+  if (noted->cluster_id != cluster_id_) return noted->state.version != state.version;
+  return is_later && !is_restored;
 }
 
-Result<std::unique_ptr<TreeReplica>> OwnerNote::read_replica() const {
+Result<std::unique_ptr<TreeReplica>> HostNote::read_replica() const {
   std::string bytes;
   struct stat status = {};
   const File file(path(), O_RDONLY);
@@ -81,15 +91,15 @@ Result<std::unique_ptr<TreeReplica>> OwnerNote::read_replica() const {
       !read_at(file, 0, static_cast<std::size_t>(status.st_size), bytes))
     return file_error("read", path());
   Decoder in(bytes);
-  const std::optional<VolumeState> state = get_head(in);
-  if (!state || !Decoder(in).get_bool()) return nullptr;
+  const std::optional<Head> head = get_head(in);
+  if (!head || !Decoder(in).get_bool()) return nullptr;
   auto replica = std::make_unique<TreeReplica>(cache_);
   CacheScan scan(replica->blocks);
   for (Result<bool> is_scanned = false; !*is_scanned;) {
     is_scanned = scan.advance();
     if (!is_scanned) return fail(is_scanned);
   }
-  if (!get_noted_rows(in, *state, *replica)) return nullptr;
+  if (!get_noted_rows(in, head->state, *replica)) return nullptr;
   return replica;
 }
 
