@@ -1,13 +1,14 @@
 """The cluster goes back to an earlier state, and the hosts have survived."""
 
 import contextlib
+import os
 import shutil
 import signal
 
 import pytest
 import requests
 from hosted import DIARY, check_fails, outage, wait_command
-from volumes import PATIENCE_S, SHORT_LEASE_MS, Cluster, post
+from volumes import PATIENCE_S, SHORT_LEASE_MS, Cluster, post, quorate
 
 NEWER_FILES = """
 echo newer > file; mkdir -p below/empty; echo added > below/added; chmod 640 below/added; ln below/added hard
@@ -18,7 +19,8 @@ LISTING = "cd {}; find . -mindepth 1 -printf '%p %y %m %n %l %T@\\n' | sort; fin
 
 @pytest.fixture
 def cluster(tmp_path):
-    with contextlib.closing(Cluster(tmp_path / "cluster", size=1)) as started:
+    flags = ["--backup-to", str(tmp_path / "backup"), "--backup-every-ms", "200"]
+    with contextlib.closing(Cluster(tmp_path / "cluster", size=1, flags=flags)) as started:
         yield started.start()
 
 
@@ -143,6 +145,66 @@ def test_so_it_does_if_a_new_cluster_has_passed_its_version(cluster, name, host)
     assert first.stop() == 0
     [aside] = directories_set_aside(owner.start())
     assert (aside / "file").read_text() == "newer\n"
+
+
+@pytest.mark.parametrize("is_killed", [False, True])
+def test_so_does_a_standby_that_was_killed_or_keeps_running(cluster, name, host, standby, is_killed):
+    owner = host(lease_ms=SHORT_LEASE_MS)
+    restore = with_newer_files(cluster, name, owner)
+    number = owner.shell("stat -c %i file").strip()
+    survivor = standby()
+    survivor.process.send_signal(signal.SIGKILL if is_killed else signal.SIGSTOP)
+    owner.close()
+    move_to_another_cluster(cluster, name, host)
+    restore()
+    if is_killed:
+        survivor.kill()
+    else:
+        survivor.process.send_signal(signal.SIGCONT)
+        # The new cluster's volume has another id.
+        check_fails(survivor, "has been deleted")
+    [aside] = directories_set_aside(survivor.start())
+    assert (aside / (number if is_killed else "file")).read_text() == "newer\n"
+
+
+@pytest.mark.parametrize("is_restored", [False, True])
+def test_a_running_standby_keeps_what_the_cluster_has_lost(cluster, name, host, standby, tmp_path, is_restored):
+    owner = host(lease_ms=SHORT_LEASE_MS)
+    owner.shell("echo older > file; touch gone; chmod 751 .")
+    copy = tmp_path / "copy"
+    if is_restored:
+        # A node that stops completes its backup.
+        cluster.stop()
+        copy.mkdir()
+        quorate(cluster, "restore", "--from", tmp_path / "backup", "--db", copy / "data.db")
+        cluster.start()
+    else:
+        copy_node(cluster, copy)
+    owner.shell(NEWER_FILES)
+    survivor = standby()
+    cluster.stop()
+    owner.close()
+    put_back(cluster, copy)
+    assert survivor.wait_owner().shell("cat file") == "older\n"
+    [aside] = directories_set_aside(survivor)
+    assert (aside / "file").read_text() == "newer\n" and aside.stat().st_mode & 0o777 == 0o751
+
+
+@pytest.mark.parametrize("has_note", [False, True])
+def test_the_cache_of_an_earlier_release_is_kept_under_numbers(cluster, name, host, tmp_path, has_note):
+    """Such a host writes no note, and leaves one that it finds."""
+    owner = host(lease_ms=SHORT_LEASE_MS)
+    owner.shell("echo older > file; touch gone")
+    copy_node(cluster, tmp_path / "copy")
+    number = owner.shell(NEWER_FILES + "stat -c %i file").strip()
+    assert owner.stop() == 0
+    if has_note:
+        os.utime(owner.cache / "note", (0, 0))
+    else:
+        (owner.cache / "note").unlink()
+    put_back(cluster, tmp_path / "copy")
+    [aside] = directories_set_aside(owner.start())
+    assert (aside / number).read_text() == "newer\n"
 
 
 def test_a_standby_that_has_only_missed_changes_sets_nothing_aside(host, standby):

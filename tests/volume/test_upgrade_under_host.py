@@ -10,7 +10,8 @@ from concurrent.futures import ThreadPoolExecutor
 from threading import Event
 
 from test_edits import CHANGE_ROWS, FILL
-from volumes import BINARY, PATIENCE_S, Cluster, Host, check_equal, free_ports, urls_of, wait_until
+from test_rewound_cluster import copy_node, directories_set_aside, put_back
+from volumes import BINARY, PATIENCE_S, SHORT_LEASE_MS, Cluster, Host, check_equal, free_ports, urls_of, wait_until
 
 # isort: split
 from test_upgrade_under_mount import FLAGS, restart
@@ -88,6 +89,7 @@ def test_all_nodes_and_then_all_hosts_are_upgraded_under_writes(tmp_path):
         uploader.wait_for_progress()
         uploader.close()
         assert uploader.lost() == []
+        assert not any(map(directories_set_aside, hosts))
         assert first.python(CHECK_INTEGRITY) == "ok\n"
         check_equal(cluster, "files")
 
@@ -115,3 +117,20 @@ def test_nodes_and_hosts_of_both_releases_share_a_volume(tmp_path):
             assert standby.wait_owner().python(CHANGE_ROWS, "", 0) == f"{total} ok\n"
             owner.start(waits=False).wait_standby()
         check_equal(cluster, "files")
+
+
+def test_the_newer_files_of_that_release_are_set_aside(tmp_path):
+    with contextlib.ExitStack() as stack:
+        cluster = stack.enter_context(contextlib.closing(Cluster(tmp_path / "cluster", size=1))).start()
+        host = Host(urls_of(cluster), tmp_path, "old", "files", lease_ms=SHORT_LEASE_MS)
+        stack.callback(host.close)
+        program = host.command.index(BINARY)
+        host.command[program] = os.environ["QUORATE_LAST_RELEASE"]
+        host.start().shell("echo older > file")
+        copy_node(cluster, tmp_path / "copy")
+        number = host.shell("echo newer > file; stat -c %i file").strip()
+        host.stop()
+        put_back(cluster, tmp_path / "copy")
+        host.command[program] = BINARY
+        [aside] = directories_set_aside(host.start())
+        assert (aside / number).read_text() == "newer\n"

@@ -37,7 +37,7 @@ Result<void> copy_and_verify(const ClusterClient& cluster, const FoundVolume& vo
   const Result<VolumeCache> cache = VolumeCache::open(options.cache, options.directory);
   if (!cache) return fail(cache);
   const HostNote note(*cache, options.name, ask_cluster_id(cluster));
-  if (auto kept = keep_newer_files(note, volume.state, false); !kept) return kept;
+  if (auto kept = keep_newer_files(note, cluster, volume, false); !kept) return kept;
   VolumeHold hold(cluster, volume.address, options.lease);
   if (auto started = hold.start(options.directory); !started) return started;
   if (auto taken = take_for_import(hold, volume); !taken) return taken;

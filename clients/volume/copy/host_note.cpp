@@ -36,7 +36,7 @@ std::filesystem::path HostNote::path() const {
 // Like the files that it describes, it is not flushed.
 Result<void> HostNote::write(Kind kind, const VolumeState& state, VolumeTree* tree) const {
   Encoder out;
-  put_all(out, kHostNoteFormat, std::string_view(volume_), kind == Kind::settled,
+  put_all(out, kHostNoteFormat, std::string_view(volume_), static_cast<std::uint8_t>(kind),
           std::string_view(cluster_id_));
   put_state(out, state);
   if (tree != nullptr) {
@@ -58,41 +58,55 @@ void HostNote::remove() const {
   ::unlink(path().c_str());
 }
 
-std::optional<HostNote::Head> HostNote::get_head(Decoder& in) const {
-  if (in.get<std::uint8_t>() != kHostNoteFormat || in.get_view() != volume_) return std::nullopt;
-  Head head{.kind = in.get_bool() ? Kind::settled : Kind::interrupted,
+std::optional<HostNote::Head> HostNote::get_head(Decoder& in) {
+  if (in.get<std::uint8_t>() != kHostNoteFormat) return std::nullopt;
+  Head head{.volume = std::string(in.get_view()),
+            .kind = static_cast<Kind>(in.get<std::uint8_t>()),
             .cluster_id = std::string(in.get_view()),
             .state = get_state(in)};
   if (in.failed()) return std::nullopt;
   return head;
 }
 
-bool HostNote::is_ahead_of(const VolumeState& state) const {
+HostNote::Verdict HostNote::judge(const VolumeState& state) const {
   std::string head;
   const File file(path(), O_RDONLY);
-  if (!file.is_open() || !read_at(file, 0, kMaxHostNoteHeadBytes, head)) return false;
+  if (!file.is_open() || !read_at(file, 0, kMaxHostNoteHeadBytes, head)) return Verdict::no_note;
   Decoder in(head);
   const std::optional<Head> noted = get_head(in);
-  if (!noted) return false;
-  const bool is_restored = noted->state.epoch != state.epoch;
-  const bool is_later = noted->state.version > state.version;
-  if (noted->kind == Kind::interrupted) return is_restored || is_later;
-  if (cluster_id_.empty() || noted->cluster_id.empty()) return is_later;
-  // Another cluster may have passed the noted version with other changes.
-  if (noted->cluster_id != cluster_id_) return noted->state.version != state.version;
-  return is_later && !is_restored;
+  if (!noted) return Verdict::no_note;
+  if (noted->volume != volume_) return Verdict::may_overwrite;
+  if (noted->kind == Kind::ahead) return Verdict::may_be_newer;
+  const bool is_covered = noted->state.epoch == state.epoch
+                              ? noted->state.version <= state.version
+                              : noted->kind == Kind::settled && is_of_cluster(noted->cluster_id);
+  return is_covered ? Verdict::may_overwrite : Verdict::may_be_newer;
+}
+
+// A host of 0.5 changes the files, and leaves the note.
+bool HostNote::is_outdated() const {
+  // Programs may write for a moment after their host has noted the names.
+  constexpr std::chrono::seconds kLateWriteTime{5};
+  std::error_code error;
+  const auto limit = std::filesystem::last_write_time(path(), error) + kLateWriteTime;
+  for (std::filesystem::directory_iterator each(cache_.files(), error), end; !error && each != end;
+       each.increment(error)) {
+    if (each->last_write_time(error) > limit || error) return true;
+  }
+  return static_cast<bool>(error);
 }
 
 Result<std::unique_ptr<TreeReplica>> HostNote::read_replica() const {
   std::string bytes;
   struct stat status = {};
   const File file(path(), O_RDONLY);
+  if (!file.is_open() && errno == ENOENT) return nullptr;
   if (!file.is_open() || ::fstat(file.descriptor(), &status) != 0 ||
       !read_at(file, 0, static_cast<std::size_t>(status.st_size), bytes))
     return file_error("read", path());
   Decoder in(bytes);
   const std::optional<Head> head = get_head(in);
-  if (!head || !Decoder(in).get_bool()) return nullptr;
+  if (!head || !Decoder(in).get_bool() || is_outdated()) return nullptr;
   auto replica = std::make_unique<TreeReplica>(cache_);
   CacheScan scan(replica->blocks);
   for (Result<bool> is_scanned = false; !*is_scanned;) {

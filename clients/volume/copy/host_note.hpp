@@ -1,6 +1,6 @@
-// What a host leaves in its cache: how far the volume had got, and if possible the names of the
-// files. If the cluster is restored from an older backup, that cache may have the only copy of the
-// newest files. Remove the note before they change.
+// What a host keeps in its cache: whose files these are, how far the volume had got, and after a
+// stop their names. If the cluster is restored from an older backup, that cache may have the only
+// copy of the newest files. Write a note without names before they change.
 //
 // Threads: one at a time. Errors: io_error, disk_full.
 #pragma once
@@ -19,9 +19,12 @@ class HostNote {
   enum class Kind : std::uint8_t {
     // The cache may have changes that the cluster has never had.
     interrupted,
-    // The cluster had all that the cache has, as after a standby's stop or an owner's release.
+    // The cluster had all that the cache has, as for a standby, or after an owner's release.
     settled,
+    // The host has seen that the cluster lacks changes which the cache has.
+    ahead,
   };
+  enum class Verdict : std::uint8_t { may_overwrite, may_be_newer, no_note };
 
   // The id is that of the cluster which serves the volume now, or empty if that is unknown.
   HostNote(VolumeCache cache, std::string volume, std::string cluster_id)
@@ -33,22 +36,25 @@ class HostNote {
   Result<void> write(Kind kind, const VolumeState& state, VolumeTree* tree = nullptr) const;
   void remove() const;
 
-  // Whether there is a note for this volume, of a state from which this one does not follow. A
-  // settled one does not count after a restore within its cluster, which a user has asked for.
-  bool is_ahead_of(const VolumeState& state) const;
-  // Reads the whole cache. Returns null if the note has no names, or damaged ones.
+  // False if either id is unknown.
+  bool is_of_cluster(std::string_view id) const { return !id.empty() && id == cluster_id_; }
+  // Compares the cache with this state. A settled note allows for a restore within its cluster,
+  // which a user has asked for.
+  Verdict judge(const VolumeState& state) const;
+  // Reads the whole cache. Returns null if the note has no names, or damaged or outdated ones.
   Result<std::unique_ptr<TreeReplica>> read_replica() const;
 
  private:
   struct Head {
+    std::string volume;
     Kind kind = Kind::interrupted;
     std::string cluster_id;
     VolumeState state;
   };
 
   std::filesystem::path path() const;
-  // Returns nullopt unless it is of this volume.
-  std::optional<Head> get_head(Decoder& in) const;
+  static std::optional<Head> get_head(Decoder& in);
+  bool is_outdated() const;
 
   const VolumeCache cache_;
   const std::string volume_;

@@ -6,6 +6,8 @@
 #include "clients/volume/copy/detached_tree.hpp"
 #include "clients/volume/copy/tree_saving.hpp"
 #include "clients/volume/kernel/sqlite_recovery.hpp"
+#include "clients/volume/link/live_hosts.hpp"
+#include "core/util/waiting.hpp"
 
 namespace quorate::volume {
 namespace {
@@ -45,6 +47,10 @@ Result<void> save_newer_tree(std::unique_ptr<TreeReplica> replica,
   if (auto saved = save_tree(copy.tree(), target); !saved) return saved;
   if (::syncfs(top.descriptor()) != 0 || ::rename((work / "top").c_str(), directory.c_str()) != 0)
     return file_error("create", directory);
+  // Last, since the mode may forbid the move.
+  const OrErrno<struct stat> root = copy.tree().status(kRootInode);
+  if (!root || !save_status(copy.tree(), *root, top))
+    spdlog::warn("{} lacks the mode or the owner of the volume's top.", directory.string());
   return {};
 }
 
@@ -77,12 +83,40 @@ Result<void> set_aside_newer_files(const HostNote& note, const std::atomic<bool>
   return sync_directory(cache.path);
 }
 
+// A restored cluster has either an owner that never reports, or a volume that was created again.
+bool may_be_restored(const ClusterClient& cluster, const FoundVolume& volume,
+                     const std::atomic<bool>& is_cancelled) {
+  constexpr std::chrono::milliseconds kReportPause{250};
+  const PageOwner& owner = volume.state.owner;
+  if (owner.mount == 0) return volume.state.files == 0;
+  bool is_live = false;
+  // A new leader may not have heard from the owner yet.
+  poll_until(std::chrono::steady_clock::now() + std::chrono::milliseconds(owner.lease_ms),
+             kReportPause, [&] {
+               is_live = is_live_owner(cluster, volume.address, owner.mount);
+               return is_live || is_cancelled;
+             });
+  return !is_live;
+}
+
+bool may_have_newer_files(const HostNote& note, const ClusterClient& cluster,
+                          const FoundVolume& volume, const std::atomic<bool>& is_cancelled) {
+  std::error_code ignored;
+  if (std::filesystem::is_empty(note.cache().files(), ignored)) return false;
+  const HostNote::Verdict verdict = note.judge(volume.state);
+  // Hosts of 0.5 write none.
+  if (verdict == HostNote::Verdict::no_note) return may_be_restored(cluster, volume, is_cancelled);
+  return verdict == HostNote::Verdict::may_be_newer;
+}
+
 }  // namespace
 
-Result<void> keep_newer_files(const HostNote& note, const VolumeState& state,
-                              const std::atomic<bool>& is_cancelled) {
-  if (note.is_ahead_of(state)) {
-    spdlog::info("The volume has gone back to an earlier state. Setting this host's files aside.");
+Result<void> keep_newer_files(const HostNote& note, const ClusterClient& cluster,
+                              const FoundVolume& volume, const std::atomic<bool>& is_cancelled) {
+  const bool may_be_newer = may_have_newer_files(note, cluster, volume, is_cancelled);
+  if (is_cancelled) return fail(ErrorCode::shutting_down, "The host is stopping.");
+  if (may_be_newer) {
+    spdlog::info("The volume may have gone back to an earlier state. Setting the files aside.");
     if (const Result<void> kept = set_aside_newer_files(note, is_cancelled); !kept) {
       return fail(
           kept.error().code,
@@ -92,6 +126,8 @@ Result<void> keep_newer_files(const HostNote& note, const VolumeState& state,
               " Mend that and start the host again, or name another cache with --cache.");
     }
   }
+  if (note.write(HostNote::Kind::settled, volume.state)) return {};
+  // A host whose cache is full still starts, but the former note must not outlast its files.
   note.remove();
   return {};
 }

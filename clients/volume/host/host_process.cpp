@@ -50,6 +50,7 @@ class HostProcess {
     if (!owns.value_or(false)) {
       if (standby_ && standby_->may_own()) release_volume(parts());
       if (follower_) note_followed_files();
+      if (is_cache_ahead_) return OwnershipEnd{.kind = OwnershipEnd::Kind::lost};
       if (owns || signals_.is_stop_requested()) return OwnershipEnd();
       return fail(owns);
     }
@@ -66,7 +67,7 @@ class HostProcess {
     } else if (end->kind == OwnershipEnd::Kind::exited) {
       write_note(HostNote::Kind::settled, ownership_->state(), &ownership_->tree());
     } else {
-      note_->remove();
+      write_note(HostNote::Kind::settled, ownership_->state(), nullptr);
     }
     return end;
   }
@@ -74,11 +75,26 @@ class HostProcess {
   // Ends the follower's use. Its names fit the files only while it is current.
   void note_followed_files() {
     FollowerProgress progress = follower_->progress();
-    if (progress.version == 0) return;
+    if (progress.version == 0 && !is_cache_ahead_) return;
     progress.state.version = progress.version;
     const std::unique_ptr<VolumeTree> tree =
         progress.is_current ? follower_->into_tree({}) : nullptr;
-    write_note(HostNote::Kind::settled, progress.state, tree.get());
+    write_note(is_cache_ahead_ ? HostNote::Kind::ahead : HostNote::Kind::settled, progress.state,
+               tree.get());
+  }
+
+  // If the cluster has lost what the cache has, the host starts again, and sets the files aside.
+  Result<void> check_followed_state(const VolumeState& state) {
+    if (state.epoch == followed_epoch_) {
+      is_cache_ahead_ = state.version < follower_->progress().version;
+    } else if (note_->is_of_cluster(ask_cluster_id(cluster_))) {
+      followed_epoch_ = state.epoch;
+      write_note(HostNote::Kind::settled, state, nullptr);
+    } else {
+      is_cache_ahead_ = true;
+    }
+    if (!is_cache_ahead_) return {};
+    return fail(ErrorCode::precondition_failed, "The volume has gone back to an earlier state.");
   }
 
   std::optional<bool> can_be_succeeded() const {
@@ -138,8 +154,10 @@ class HostProcess {
     const Result<FoundVolume> volume = opening.find_or_create();
     if (!volume) return fail(volume);
     note_.emplace(cache_, options_.name, ask_cluster_id(cluster_));
-    if (auto kept = opening.keep_newer_files(*note_, volume->state); !kept) return kept;
-    follower_ = create_follower(cache_, link_.emplace(cluster_, volume->address));
+    if (auto kept = opening.keep_newer_files(*note_, *volume); !kept) return kept;
+    followed_epoch_ = volume->state.epoch;
+    follower_ = create_follower(cache_, link_.emplace(cluster_, volume->address),
+                                std::bind_front(&HostProcess::check_followed_state, this));
     standby_.emplace(parts(), *follower_,
                      StandbyOptions{.yields = options_.yields,
                                     .started_at = started_at,
@@ -198,6 +216,8 @@ class HostProcess {
   std::optional<OwnerWatch> watch_;
   std::optional<CacheSpace> space_;
   SteadyTime mended_check_due_;
+  std::uint64_t followed_epoch_ = 0;
+  bool is_cache_ahead_ = false;
   std::atomic<bool> is_owner_ = false;
   std::atomic<bool> has_failed_ = false;
   // Other threads may use ownership_ from then on.

@@ -92,13 +92,14 @@ Result<FoundVolume> VolumeOpening::find_or_create() const {
   return found;
 }
 
-Result<void> VolumeOpening::keep_newer_files(const HostNote& note, const VolumeState& state) const {
+Result<void> VolumeOpening::keep_newer_files(const HostNote& note,
+                                             const FoundVolume& volume) const {
   std::atomic<bool> is_cancelled = false;
   const std::jthread watch = repeat_in_background([&](const std::stop_token&) {
     is_cancelled = application_.poll_stop_request();
     return fuse::Clock::now() + kOpeningPause;
   });
-  return volume::keep_newer_files(note, state, is_cancelled);
+  return volume::keep_newer_files(note, cluster_, volume, is_cancelled);
 }
 
 Result<void> VolumeOpening::persist(const std::function<Result<void>()>& attempt) const {

@@ -34,7 +34,7 @@ class VolumeOpening {
   // Does not create a volume that this cache has held, or one that another host is to import.
   Result<FoundVolume> find_or_create() const;
   // See newer_files.hpp. A request to stop cancels it.
-  Result<void> keep_newer_files(const HostNote& note, const VolumeState& state) const;
+  Result<void> keep_newer_files(const HostNote& note, const FoundVolume& volume) const;
   // Repeats the attempt while its error may pass.
   Result<void> persist(const std::function<Result<void>()>& attempt) const;
 

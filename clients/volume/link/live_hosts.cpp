@@ -59,6 +59,11 @@ bool has_other_ready_standby(const ClusterClient& cluster, const VolumeAddress& 
                              });
 }
 
+bool is_live_owner(const ClusterClient& cluster, const VolumeAddress& volume, MountId mount) {
+  const LiveHosts hosts = live_hosts_in(try_to_describe(cluster, volume));
+  return hosts.owner && hosts.owner_id == database_id_text(mount);
+}
+
 bool has_sound_application(const ClusterClient& cluster, const VolumeAddress& volume) {
   const JsonTree described = try_to_describe(cluster, volume);
   const JsonTree owner = described.value("owner", JsonTree());

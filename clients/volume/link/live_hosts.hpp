@@ -38,6 +38,9 @@ std::optional<bool> has_successor(const ClusterClient& cluster, const VolumeAddr
 // that fails.
 bool has_other_ready_standby(const ClusterClient& cluster, const VolumeAddress& volume,
                              MountId mount);
+// Whether this mount is reporting as the owner. Makes one such attempt, and returns false if that
+// fails.
+bool is_live_owner(const ClusterClient& cluster, const VolumeAddress& volume, MountId mount);
 // Whether its owner's command runs, and has not failed on any host for a minute. Makes one such
 // attempt, and returns false if that fails.
 bool has_sound_application(const ClusterClient& cluster, const VolumeAddress& volume);

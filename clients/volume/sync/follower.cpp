@@ -19,8 +19,11 @@ namespace {
 
 class CacheFollower final : public Follower {
  public:
-  CacheFollower(const VolumeCache& cache, VolumeLink& link)
-      : link_(link), replica_(std::make_unique<TreeReplica>(cache)), scan_(replica_->blocks) {}
+  CacheFollower(const VolumeCache& cache, VolumeLink& link, StateCheck check_state)
+      : link_(link),
+        check_state_(std::move(check_state)),
+        replica_(std::make_unique<TreeReplica>(cache)),
+        scan_(replica_->blocks) {}
 
   Result<bool> advance() override {
     if (stop_.stop_requested()) return fail(ErrorCode::shutting_down, "The host is stopping.");
@@ -39,6 +42,9 @@ class CacheFollower final : public Follower {
       return false;
     }
     faults_.end();
+    if (check_state_) {
+      if (const Result<void> checked = check_state_(reply->state); !checked) return fail(checked);
+    }
     Result<bool> is_current = accept(*reply);
     publish(*reply, is_current.value_or(false));
     return is_current;
@@ -148,6 +154,7 @@ class CacheFollower final : public Follower {
   }
 
   VolumeLink& link_;
+  const StateCheck check_state_;
   std::unique_ptr<TreeReplica> replica_;
   CacheScan scan_;
   std::optional<ReplicaBuilder> builder_;
@@ -166,8 +173,9 @@ class CacheFollower final : public Follower {
 
 }  // namespace
 
-std::unique_ptr<Follower> create_follower(const VolumeCache& cache, VolumeLink& link) {
-  return std::make_unique<CacheFollower>(cache, link);
+std::unique_ptr<Follower> create_follower(const VolumeCache& cache, VolumeLink& link,
+                                          StateCheck check_state) {
+  return std::make_unique<CacheFollower>(cache, link, std::move(check_state));
 }
 
 }  // namespace quorate::volume

@@ -5,6 +5,7 @@
 // Threads: it has none. One thread calls it, but any may call cancel() and progress().
 #pragma once
 
+#include <functional>
 #include <memory>
 
 #include "clients/volume/link/volume_link.hpp"
@@ -49,7 +50,12 @@ class Follower {
   virtual std::unique_ptr<VolumeTree> into_tree(const TreeOptions& options) = 0;
 };
 
+// Sees the state of each reply first. Its error ends the follower, with the copy and the progress
+// as they were.
+using StateCheck = std::function<Result<void>(const VolumeState&)>;
+
 // The link outlives it. A cache serves one follower or tree at a time.
-std::unique_ptr<Follower> create_follower(const VolumeCache& cache, VolumeLink& link);
+std::unique_ptr<Follower> create_follower(const VolumeCache& cache, VolumeLink& link,
+                                          StateCheck check_state = nullptr);
 
 }  // namespace quorate::volume
