@@ -8,7 +8,7 @@ import signal
 import pytest
 import requests
 from hosted import DIARY, check_fails, outage, wait_command
-from volumes import PATIENCE_S, SHORT_LEASE_MS, Cluster, post, quorate
+from volumes import PATIENCE_S, SHORT_LEASE_MS, Cluster, post, quorate, wait_until
 
 NEWER_FILES = """
 echo newer > file; mkdir -p below/empty; echo added > below/added; chmod 640 below/added; ln below/added hard
@@ -168,7 +168,7 @@ def test_so_does_a_standby_that_was_killed_or_keeps_running(cluster, name, host,
 
 
 @pytest.mark.parametrize("is_restored", [False, True])
-def test_a_running_standby_keeps_what_the_cluster_has_lost(cluster, name, host, standby, tmp_path, is_restored):
+def test_a_running_standby_keeps_what_the_cluster_has_lost(cluster, host, standby, tmp_path, is_restored):
     owner = host(lease_ms=SHORT_LEASE_MS)
     owner.shell("echo older > file; touch gone; chmod 751 .")
     copy = tmp_path / "copy"
@@ -188,6 +188,21 @@ def test_a_running_standby_keeps_what_the_cluster_has_lost(cluster, name, host, 
     assert survivor.wait_owner().shell("cat file") == "older\n"
     [aside] = directories_set_aside(survivor)
     assert (aside / "file").read_text() == "newer\n" and aside.stat().st_mode & 0o777 == 0o751
+
+
+def test_so_it_does_without_room_for_a_new_note(cluster, host, standby, tmp_path):
+    owner = host(lease_ms=SHORT_LEASE_MS)
+    survivor = standby()
+    copy_node(cluster, tmp_path / "copy")
+    number = owner.shell("echo newer > file; stat -c %i file").strip()
+    assert wait_until(lambda: (survivor.cache / "files" / number).exists() and
+                      (survivor.cache / "files" / number).read_text() == "newer\n", PATIENCE_S)
+    (survivor.cache / "note.new").mkdir()
+    cluster.stop()
+    owner.close()
+    put_back(cluster, tmp_path / "copy")
+    [aside] = directories_set_aside(survivor.wait_owner())
+    assert (aside / number).read_text() == "newer\n"
 
 
 @pytest.mark.parametrize("has_note", [False, True])

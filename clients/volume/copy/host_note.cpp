@@ -33,8 +33,7 @@ std::filesystem::path HostNote::path() const {
   return cache_.path / "note";
 }
 
-// Like the files that it describes, it is not flushed.
-Result<void> HostNote::write(Kind kind, const VolumeState& state, VolumeTree* tree) const {
+std::string HostNote::encode(Kind kind, const VolumeState& state, VolumeTree* tree) const {
   Encoder out;
   put_all(out, kHostNoteFormat, std::string_view(volume_), static_cast<std::uint8_t>(kind),
           std::string_view(cluster_id_));
@@ -46,12 +45,22 @@ Result<void> HostNote::write(Kind kind, const VolumeState& state, VolumeTree* tr
     });
   }
   out.put(false);
+  return out.take();
+}
+
+// Like the files that it describes, it is not flushed.
+Result<void> HostNote::write(Kind kind, const VolumeState& state, VolumeTree* tree) const {
   const std::filesystem::path draft = with_suffix(path(), ".new");
   const File file(draft, O_WRONLY | O_CREAT | O_TRUNC | O_NOFOLLOW);
-  if (file.is_open() && write_whole(file, out.take()) &&
+  if (file.is_open() && write_whole(file, encode(kind, state, tree)) &&
       ::rename(draft.c_str(), path().c_str()) == 0)
     return {};
-  return file_error("write", path());
+  const Result<void> failure = file_error("write", path());
+  ::unlink(draft.c_str());
+  // On a full disk, the former note has room for one without names. What follows it is not read.
+  const File former(path(), O_WRONLY | O_NOFOLLOW);
+  const bool is_noted = former.is_open() && write_whole(former, encode(kind, state, nullptr));
+  return is_noted && tree == nullptr ? Result<void>() : failure;
 }
 
 void HostNote::remove() const {

@@ -53,6 +53,7 @@ class HostNote {
   };
 
   std::filesystem::path path() const;
+  std::string encode(Kind kind, const VolumeState& state, VolumeTree* tree) const;
   static std::optional<Head> get_head(Decoder& in);
   bool is_outdated() const;
 

@@ -50,7 +50,7 @@ class HostProcess {
     if (!owns.value_or(false)) {
       if (standby_ && standby_->may_own()) release_volume(parts());
       if (follower_) note_followed_files();
-      if (is_cache_ahead_) return OwnershipEnd{.kind = OwnershipEnd::Kind::lost};
+      if (must_reopen_) return OwnershipEnd{.kind = OwnershipEnd::Kind::lost};
       if (owns || signals_.is_stop_requested()) return OwnershipEnd();
       return fail(owns);
     }
@@ -74,27 +74,22 @@ class HostProcess {
 
   // Ends the follower's use. Its names fit the files only while it is current.
   void note_followed_files() {
-    FollowerProgress progress = follower_->progress();
-    if (progress.version == 0 && !is_cache_ahead_) return;
-    progress.state.version = progress.version;
     const std::unique_ptr<VolumeTree> tree =
-        progress.is_current ? follower_->into_tree({}) : nullptr;
-    write_note(is_cache_ahead_ ? HostNote::Kind::ahead : HostNote::Kind::settled, progress.state,
-               tree.get());
+        follower_->progress().is_current ? follower_->into_tree({}) : nullptr;
+    const HostNote::Kind kind = is_rewound_ ? HostNote::Kind::ahead : HostNote::Kind::settled;
+    write_note(kind, followed_, tree.get());
   }
 
-  // If the cluster has lost what the cache has, the host starts again, and sets the files aside.
+  // If the cluster may have lost what the cache has, the host starts again, and judges its note.
   Result<void> check_followed_state(const VolumeState& state) {
-    if (state.epoch == followed_epoch_) {
-      is_cache_ahead_ = state.version < follower_->progress().version;
-    } else if (note_->is_of_cluster(ask_cluster_id(cluster_))) {
-      followed_epoch_ = state.epoch;
-      write_note(HostNote::Kind::settled, state, nullptr);
-    } else {
-      is_cache_ahead_ = true;
-    }
-    if (!is_cache_ahead_) return {};
-    return fail(ErrorCode::precondition_failed, "The volume has gone back to an earlier state.");
+    const bool is_restored = state.epoch != followed_.epoch;
+    is_rewound_ = !is_restored && state.version < followed_.version;
+    must_reopen_ = is_rewound_ || (is_restored && !note_->is_of_cluster(ask_cluster_id(cluster_)));
+    if (must_reopen_)
+      return fail(ErrorCode::precondition_failed, "The volume has gone back to an earlier state.");
+    followed_ = state;
+    if (is_restored) write_note(HostNote::Kind::settled, state, nullptr);
+    return {};
   }
 
   std::optional<bool> can_be_succeeded() const {
@@ -155,7 +150,7 @@ class HostProcess {
     if (!volume) return fail(volume);
     note_.emplace(cache_, options_.name, ask_cluster_id(cluster_));
     if (auto kept = opening.keep_newer_files(*note_, *volume); !kept) return kept;
-    followed_epoch_ = volume->state.epoch;
+    followed_ = volume->state;
     follower_ = create_follower(cache_, link_.emplace(cluster_, volume->address),
                                 std::bind_front(&HostProcess::check_followed_state, this));
     standby_.emplace(parts(), *follower_,
@@ -216,8 +211,10 @@ class HostProcess {
   std::optional<OwnerWatch> watch_;
   std::optional<CacheSpace> space_;
   SteadyTime mended_check_due_;
-  std::uint64_t followed_epoch_ = 0;
-  bool is_cache_ahead_ = false;
+  // The latest that the follower has accepted.
+  VolumeState followed_;
+  bool is_rewound_ = false;
+  bool must_reopen_ = false;
   std::atomic<bool> is_owner_ = false;
   std::atomic<bool> has_failed_ = false;
   // Other threads may use ownership_ from then on.

@@ -71,8 +71,10 @@ Result<FoundVolume> find_or_create_volume(const ClusterClient& cluster, const st
 }
 
 std::string ask_cluster_id(const ClusterClient& cluster) {
+  constexpr std::chrono::seconds kIdentityTime{5};
   const Result<std::string> response =
-      cluster.try_for_body({.method = "GET", .path = kIdentityPath, .resending = Resending::safe});
+      cluster.send({.method = "GET", .path = kIdentityPath, .resending = Resending::safe},
+                   std::chrono::steady_clock::now() + kIdentityTime);
   const JsonTree identity = JsonTree::parse(response.value_or(""), nullptr, false);
   const JsonTree id = identity.is_object() ? identity.value("cluster_id", JsonTree()) : JsonTree();
   return id.is_string() ? id.get<std::string>() : "";

@@ -35,7 +35,7 @@ Result<FoundVolume> find_volume(const ClusterClient& cluster, const std::string&
 Result<FoundVolume> find_or_create_volume(const ClusterClient& cluster, const std::string& name,
                                           CreateStep creation, SteadyTime deadline);
 
-// Asks once, and returns an empty text after any failure.
+// Tries for a few seconds, and then returns an empty text.
 std::string ask_cluster_id(const ClusterClient& cluster);
 
 class ClusterVolume final : public VolumeLink {
