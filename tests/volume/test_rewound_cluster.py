@@ -233,12 +233,13 @@ def test_a_standby_that_has_only_missed_changes_sets_nothing_aside(host, standby
 def test_a_killed_owner_keeps_the_bytes_under_numbers(cluster, name, host):
     owner = host(lease_ms=SHORT_LEASE_MS)
     restore = with_newer_files(cluster, name, owner)
-    number = owner.shell("stat -c %i file").strip()
+    number, sparse = owner.shell("stat -c %i file sparse").split()
     owner.kill()
     restore()
     assert owner.start().shell("cat file") == "older\n" and "under numbers" in owner.log()
     [aside] = directories_set_aside(owner)
     assert (aside / number).read_text() == "newer\n"
+    assert (aside / sparse).read_bytes() == bytes(2**20) + b"end\n" and (aside / sparse).stat().st_blocks < 1024
 
 
 def test_a_host_without_room_for_them_changes_nothing(cluster, name, host):

@@ -3,7 +3,9 @@
 #include <fmt/chrono.h>
 #include <spdlog/spdlog.h>
 
+#include "clients/cpp/whole_write.hpp"
 #include "clients/volume/copy/detached_tree.hpp"
+#include "clients/volume/copy/source_file.hpp"
 #include "clients/volume/copy/tree_saving.hpp"
 #include "clients/volume/kernel/sqlite_recovery.hpp"
 #include "clients/volume/link/live_hosts.hpp"
@@ -54,10 +56,41 @@ Result<void> save_newer_tree(std::unique_ptr<TreeReplica> replica,
   return {};
 }
 
-Result<void> move_numbered_files(const VolumeCache& cache, const std::filesystem::path& directory) {
-  if (::rename(cache.files().c_str(), directory.c_str()) != 0)
+Result<void> copy_with_holes(const std::filesystem::path& from, const std::filesystem::path& to,
+                             const std::atomic<bool>& is_cancelled) {
+  SourceFile source{.path = from};
+  if (::lstat(from.c_str(), &source.status) != 0) return file_error("read", from);
+  if (!S_ISREG(source.status.st_mode)) return {};
+  const File copy(to, O_WRONLY | O_CREAT | O_EXCL);
+  if (!copy.is_open() || ::ftruncate(copy.descriptor(), source.status.st_size) != 0)
+    return file_error("create", to);
+  return source.read_chunks([&](std::uint64_t at, std::string_view bytes) -> Result<void> {
+    if (is_cancelled) return fail(ErrorCode::shutting_down, "The host is stopping.");
+    if (::lseek(copy.descriptor(), static_cast<off_t>(at), SEEK_SET) < 0 ||
+        !write_whole(copy, bytes))
+      return file_error("write", to);
+    return {};
+  });
+}
+
+// Fills work, and moves that to the directory. The cache keeps its files, so that the host fetches
+// only what differs.
+Result<void> save_numbered_files(const VolumeCache& cache, const std::filesystem::path& work,
+                                 const std::filesystem::path& directory,
+                                 const std::atomic<bool>& is_cancelled) {
+  if (::mkdir(work.c_str(), S_IRWXU) != 0) return file_error("create", work);
+  std::error_code error;
+  for (std::filesystem::directory_iterator each(cache.files(), error), end; !error && each != end;
+       each.increment(error)) {
+    const std::filesystem::path& file = each->path();
+    if (auto copied = copy_with_holes(file, work / file.filename(), is_cancelled); !copied)
+      return copied;
+  }
+  errno = error.value();
+  if (error) return file_error("read", cache.files());
+  const File top(work, O_RDONLY | O_DIRECTORY);
+  if (::syncfs(top.descriptor()) != 0 || ::rename(work.c_str(), directory.c_str()) != 0)
     return file_error("create", directory);
-  if (::mkdir(cache.files().c_str(), S_IRWXU) != 0) return file_error("create", cache.files());
   return {};
 }
 
@@ -72,7 +105,7 @@ Result<void> set_aside_newer_files(const HostNote& note, const std::atomic<bool>
   const bool has_names = *replica != nullptr;
   const Result<void> saved =
       has_names ? save_newer_tree(std::move(*replica), work, directory, is_cancelled)
-                : move_numbered_files(cache, directory);
+                : save_numbered_files(cache, work, directory, is_cancelled);
   std::filesystem::remove_all(work, ignored);
   if (!saved) return saved;
   spdlog::warn(
