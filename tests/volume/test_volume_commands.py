@@ -4,6 +4,7 @@ import contextlib
 import datetime
 import json
 import os
+import pathlib
 import pty
 import re
 import socket
@@ -129,6 +130,23 @@ def test_a_move_goes_to_the_chosen_standby(cluster, name, host, standby):
     for chosen in (hosts[2], hosts[0], hosts[1]):
         quorate(cluster, "volume", "move", name, "--to", f"{socket.gethostname()}:{chosen.wait_standby().path}")
         chosen.wait_owner()
+
+
+def test_a_host_keeps_no_descriptors_from_before_a_move(cluster, name, host, standby):
+    first, second = host(), standby()
+    for owner, successor in (first, second), (second, first), (first, second):
+        before = sockets_of(owner)
+        quorate(cluster, "volume", "move", name)
+        successor.wait_owner()
+        assert before and not before & sockets_of(owner.wait_standby())
+
+
+def sockets_of(host):
+    targets = set()
+    for link in pathlib.Path(f"/proc/{host.process.pid}/fd").iterdir():
+        with contextlib.suppress(FileNotFoundError):
+            targets.add(str(link.readlink()))
+    return {each for each in targets if each.startswith("socket:")}
 
 
 def test_without_a_backup_a_restore_changes_nothing(cluster, name, host):

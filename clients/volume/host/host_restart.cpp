@@ -1,9 +1,11 @@
 #include "clients/volume/host/host_restart.hpp"
 
+#include <fcntl.h>
 #include <sys/mman.h>
 #include <sys/prctl.h>
 
 #include <array>
+#include <bitset>
 #include <cstdlib>
 
 #include "clients/child/exec_arguments.hpp"
@@ -14,6 +16,44 @@
 namespace quorate::volume {
 namespace {
 
+// Later ones do not survive a restart.
+constexpr std::size_t kMaxInheritedDescriptors = 1'024;
+using Descriptors = std::bitset<kMaxInheritedDescriptors>;
+
+// Those of the host's first start. An option may name one, as /dev/fd/3.
+Descriptors& inherited_descriptors() {
+  static Descriptors descriptors;
+  return descriptors;
+}
+
+// Those that would survive an exec.
+std::vector<int> lasting_descriptors() {
+  std::vector<int> descriptors;
+  std::error_code error;
+  for (std::filesystem::directory_iterator each("/proc/self/fd", error), end; !error && each != end;
+       each.increment(error)) {
+    const int descriptor = whole_number<int>(each->path().filename().native()).value_or(-1);
+    if (::fcntl(descriptor, F_GETFD) == 0) descriptors.push_back(descriptor);
+  }
+  return descriptors;
+}
+
+void note_inherited_descriptors() {
+  for (const int descriptor : lasting_descriptors()) {
+    const auto index = static_cast<std::size_t>(descriptor);
+    if (index < kMaxInheritedDescriptors) inherited_descriptors().set(index);
+  }
+}
+
+// Libraries such as libcurl open theirs without O_CLOEXEC.
+void close_own_descriptors_at_exec() {
+  for (const int descriptor : lasting_descriptors()) {
+    const auto index = static_cast<std::size_t>(descriptor);
+    if (index >= kMaxInheritedDescriptors || !inherited_descriptors().test(index))
+      ::fcntl(descriptor, F_SETFD, FD_CLOEXEC);
+  }
+}
+
 // The file has this, and then the texts, each with a NUL.
 struct RestartHead {
   sigset_t first_blocked = {};
@@ -23,6 +63,7 @@ struct RestartHead {
   bool keeps_members = false;
   FailureStreak failures = {};
   fuse::Millis stays_stuck_until{0};
+  Descriptors inherited = {};
 };
 
 // Each exit follows the texts, as its time, its code, a space, its cause and a NUL.
@@ -51,7 +92,8 @@ Result<void> restart_host(const HostOptions& options, const ClientOptions& clien
                    .is_of_root = client.is_of_root,
                    .keeps_members = client.keeps_members,
                    .failures = options.failures,
-                   .stays_stuck_until = options.stays_stuck_until};
+                   .stays_stuck_until = options.stays_stuck_until,
+                   .inherited = inherited_descriptors()};
   if (signals.is_stop_requested() || signals.has_relayed_stop()) return {};
   ::prctl(PR_GET_NAME, head.process_name.data());
   std::string bytes(reinterpret_cast<const char*>(&head), sizeof(head));
@@ -60,6 +102,7 @@ Result<void> restart_host(const HostOptions& options, const ClientOptions& clien
         options.cache.native(), options.working_directory.native()})
     bytes += text + '\0';
   bytes += texts_of_exits(*options.exits);
+  close_own_descriptors_at_exec();
   const OwnedDescriptor file(::memfd_create("restart", 0));
   if (::write(file.get(), bytes.data(), bytes.size()) != std::ssize(bytes))
     return file_error("write", "the state for standing by again");
@@ -77,7 +120,10 @@ bool is_restarted_host() {
 
 Result<void> resume_host(HostOptions& options, ClientOptions& client) {
   const char* const number = std::getenv(child::kRestartVariable);
-  if (number == nullptr) return {};
+  if (number == nullptr) {
+    note_inherited_descriptors();
+    return {};
+  }
   const OwnedDescriptor descriptor(whole_number<int>(number).value_or(-1));
   std::ifstream file("/proc/self/fd/" + std::to_string(descriptor.get()));
   RestartHead head;
@@ -94,6 +140,7 @@ Result<void> resume_host(HostOptions& options, ClientOptions& client) {
   }
   if (!file) return fail(ErrorCode::io_error, "Cannot read the state for standing by again.");
   read_exits(file, *options.exits);
+  inherited_descriptors() = head.inherited;
   options.yields = head.yields;
   options.failures = head.failures;
   options.stays_stuck_until = head.stays_stuck_until;
