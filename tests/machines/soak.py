@@ -89,6 +89,7 @@ def save_journals(lab: Lab, directory: Path) -> None:
     for machine in lab.machines:
         if machine.path_of("/").exists():
             (directory / f"{machine.name}.log").write_text(machine.peek("journalctl --no-pager -u 'quorate*' -u app"))
+            (directory / f"{machine.name}.files").write_text(machine.peek("du -ak /var/lib/quorate | sort -rn"))
 
 
 def parse_options() -> argparse.Namespace:
