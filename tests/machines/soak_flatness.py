@@ -2,6 +2,9 @@
 
 The first quarter of the run is the warm-up. The median of the last quarter may exceed the 90th percentile of the second
 quarter by 10%, plus 2 MiB or 4 descriptors. The percentile allows for logs and backups, which grow and shrink in steps.
+
+A node's WAL grows to its limit before SQLite reuses it, which takes hours at this load. So WALs do not count as disk
+use, and each must stay within that limit instead.
 """
 
 import collections
@@ -14,6 +17,8 @@ from pathlib import Path
 MAY_GROW = 1.1
 # The columns, and the slack of each beyond that factor.
 QUANTITIES = {"resident_mib": 2, "anonymous_mib": 2, "descriptors": 4, "disk_mib": 2}
+# That of a small `main`: 16,000 pages, and the commit that reaches them.
+LARGEST_WAL_MIB = 66
 SPARED = "m1"
 # A shorter warm-up ends before the first backups expire.
 SHORTEST_RUN_S = 55 * 60
@@ -63,7 +68,9 @@ def judge(path: Path, report: Callable[[str], None] = print) -> list[str] | None
             report(f"{service:6} {machine:6} {quantity:13} {figures}{'' if is_flat else '  NOT FLAT'}")
             if not is_flat:
                 problems.append(f"{quantity} of the {service} on {machine}")
-        # The project's host executes itself again at each move. That resets its memory, but not its descriptors.
+        if any(float(row["largest_wal_mib"] or 0) > LARGEST_WAL_MIB for row in rows):
+            problems.append(f"a WAL of the {service} on {machine} passed its limit")
+        # The project's host executes itself again at each move. That resets its memory and its stack.
         identity = "pid" if service == "host" else "stack"
         if machine == SPARED and len({row[identity] for row in rows if float(row["seconds"]) > end_s / 4}) > 1:
             problems.append(f"the {service} on {machine} restarted, which would hide a leak")

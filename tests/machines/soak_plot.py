@@ -12,7 +12,8 @@ from matplotlib.figure import Figure
 from tests.machines.soak_flatness import SPARED, load
 
 SERVICES = {"node": "nodes", "mount": "mounts", "host": "hosts of the Compose project", "owner": "steady owner"}
-LABELS = {"resident_mib": "resident memory (MiB)", "descriptors": "descriptors", "disk_mib": "disk use (MiB)"}
+LABELS = {"resident_mib": "resident memory (MiB)", "descriptors": "descriptors",
+          "disk_mib": "disk use without WALs (MiB)"}
 COLOURS = {SPARED: "tab:blue", "m2": "tab:orange", "m3": "tab:green", "shared": "tab:purple"}
 
 

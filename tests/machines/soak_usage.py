@@ -16,18 +16,19 @@ from tests.machines.soak_setup import BACKUPS, MOUNT_UNIT, STEADY_UNIT
 # The unit of each, and the directory of its data.
 SERVICES = {"node": ("quorate", "/var/lib/quorate"), "host": (UNIT, "/var/cache/quorate/run-wiki"),
             "mount": (MOUNT_UNIT, "/var/cache/quorate/app"), "owner": (STEADY_UNIT, "/var/cache/quorate/run-steady")}
-COLUMNS = ["seconds", "machine", "service", "pid", "stack", *QUANTITIES, "fault"]
+COLUMNS = ["seconds", "machine", "service", "pid", "stack", *QUANTITIES, "largest_wal_mib", "fault"]
 # In /proc/PID/stat, counted from the field after the name.
 START_TIME_FIELD, STACK_FIELD = 19, 25
 
 
-def disk_mib(directory: Path) -> float:
-    blocks = 0
+def disk_usage(directory: Path) -> dict[str, float]:
+    """Returns the size of the largest WAL, and that of all other files."""
+    wals, others = [0], []
     for parent, _, files in os.walk(directory):
         for name in ".", *files:
             with contextlib.suppress(OSError):
-                blocks += os.lstat(f"{parent}/{name}").st_blocks
-    return round(blocks / 2048, 2)
+                (wals if name.endswith("-wal") else others).append(os.lstat(f"{parent}/{name}").st_blocks)
+    return {"disk_mib": round(sum(others) / 2048, 2), "largest_wal_mib": round(max(wals) / 2048, 2)}
 
 
 def process_usage(pids: list[int]) -> dict[str, float] | None:
@@ -57,9 +58,8 @@ def sample(machines: list[Machine]) -> Iterator[dict[str, object]]:
     for machine in machines:
         for service, (unit, directory) in SERVICES.items():
             if usage := process_usage(machine.processes_of(unit)):
-                yield {"machine": machine.name, "service": service, "disk_mib": disk_mib(machine.path_of(directory)),
-                       **usage}
-    yield {"machine": "shared", "service": "backup", "disk_mib": disk_mib(machines[0].path_of(BACKUPS))}
+                yield {"machine": machine.name, "service": service, **disk_usage(machine.path_of(directory)), **usage}
+    yield {"machine": "shared", "service": "backup", **disk_usage(machines[0].path_of(BACKUPS))}
 
 
 def record(machines: list[Machine], path: Path, every_s: float, current_fault: Callable[[], str],

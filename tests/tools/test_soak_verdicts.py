@@ -31,6 +31,11 @@ def test_steady_growth_is_not_flat(tmp_path, quantity):
     assert verdict(tmp_path, **{quantity: lambda minute: 50 + minute / 4}) == [f"{quantity} of the node on m1"]
 
 
+def test_a_wal_may_grow_only_to_its_limit(tmp_path):
+    assert verdict(tmp_path, largest_wal_mib=lambda minute: minute / 2) == []
+    assert verdict(tmp_path, largest_wal_mib=lambda minute: minute) == ["a WAL of the node on m1 passed its limit"]
+
+
 def test_a_restart_on_the_spared_machine_fails(tmp_path):
     [problem] = verdict(tmp_path, stack=lambda minute: 7 if minute < 70 else 8)
     assert "restarted" in problem
