@@ -44,7 +44,7 @@ def create_writers(lab: Lab, keep_s: float) -> list[SoakWriter]:
 
 def write_under_faults(lab: Lab, writers: list[SoakWriter], options: argparse.Namespace,
                        stopping: threading.Event) -> bool:
-    """Returns whether everything served at the end."""
+    """Returns whether each fault took place, and everything served again after it."""
     is_over = threading.Event()
     faults = Faults(lab.machines, writers, options.seed, stopping, report)
     faults.give_volume_to(lab.machines[0])
@@ -61,7 +61,7 @@ def write_under_faults(lab: Lab, writers: list[SoakWriter], options: argparse.Na
             report(f"{sum(writer.acknowledged for writer in writers)} writes are acknowledged")
             if any(thread.done() for thread in threads):
                 break
-        return faults.wait_recovered()
+        return faults.finish()
     finally:
         is_over.set()
         for thread in threads:

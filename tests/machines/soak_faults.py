@@ -42,10 +42,10 @@ class Faults:
         # The fault that is under way, until the recovery from it.
         self.current = ""
         self.recoveries_s: list[float] = []
-        self.troubles = 0
+        self._troubles = 0
 
     def inject_next(self) -> None:
-        """Reports a step that fails or takes too long, and continues."""
+        """Counts a step that fails or takes too long as trouble, and continues."""
         kind = next(self._kinds)
         victim = self._random.choice(self._machines if kind in HARMLESS_TO_PROCESSES else self._others)
         outage_s = self._random.uniform(*OUTAGE_S)
@@ -57,13 +57,29 @@ class Faults:
         except (AssertionError, OSError, subprocess.TimeoutExpired) as error:
             self._note_trouble(f"the fault itself failed: {error}")
         ended = time.monotonic()
-        if self.wait_recovered():
+        if self._wait_recovered():
             self.recoveries_s.append(time.monotonic() - ended)
             self._report(f"recovered {self.recoveries_s[-1]:.0f} s after its end")
         self.give_volume_to(self._spared)
         self.current = ""
 
-    def wait_recovered(self) -> bool:
+    def finish(self) -> bool:
+        """Returns whether everything serves, and no step of the run had trouble."""
+        return self._wait_recovered() and not self._troubles
+
+    def give_volume_to(self, machine: Machine) -> None:
+        script = f"""{STATUS_OF} {UNIT} | grep -E '^(Mounted|Continuing)' ||
+            {{ quorate volume move wiki --to {machine.name}; false; }}"""
+        runs = "pgrep -f ^/bin/httpd"
+        if not wait_until(lambda: self._succeeds(machine, f"{script}\n{runs}"), poll_s=POLL_S):
+            self._note_trouble(f"{machine.name} did not take over the project in {PATIENCE_S:g} s")
+
+    def summary(self) -> str:
+        slowest_s = max(self.recoveries_s, default=0)
+        return (f"faults: {len(self.recoveries_s)} recoveries, the slowest in {slowest_s:.0f} s; "
+                f"{self._troubles} steps failed or took too long")
+
+    def _wait_recovered(self) -> bool:
         """Until every writer has progressed, and the status passes."""
         # One write may have been under way.
         goals = {writer: writer.acknowledged + 2 for writer in self._writers}
@@ -76,18 +92,6 @@ class Faults:
         status = self._spared.peek("quorate status")
         self._note_trouble(f"no recovery in {PATIENCE_S:g} s. Stalled writers: {stalled()}\n{status}")
         return False
-
-    def give_volume_to(self, machine: Machine) -> None:
-        script = f"""{STATUS_OF} {UNIT} | grep -E '^(Mounted|Continuing)' ||
-            {{ quorate volume move wiki --to {machine.name}; false; }}"""
-        runs = "pgrep -f ^/bin/httpd"
-        if not wait_until(lambda: self._succeeds(machine, f"{script}\n{runs}"), poll_s=POLL_S):
-            self._note_trouble(f"{machine.name} did not take over the project in {PATIENCE_S:g} s")
-
-    def summary(self) -> str:
-        slowest_s = max(self.recoveries_s, default=0)
-        return (f"faults: {len(self.recoveries_s)} recoveries, the slowest in {slowest_s:.0f} s; "
-                f"{self.troubles} steps failed or took too long")
 
     def _inject(self, kind: str, victim: Machine, outage_s: float) -> None:
         if kind == "power loss":
@@ -124,5 +128,5 @@ class Faults:
             return False
 
     def _note_trouble(self, text: str) -> None:
-        self.troubles += 1
+        self._troubles += 1
         self._report(f"TROUBLE: {text}")

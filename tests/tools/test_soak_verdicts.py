@@ -1,9 +1,13 @@
-"""The checks of `./dev soak-machines` fail when they should: on growth, on a restart that hides it, and on a loss."""
+"""The checks of `./dev soak-machines` fail when they should: on growth, a restart that hides it, a loss, or a fault
+that did not take place."""
 
 import csv
+import threading
+from unittest import mock
 
 import pytest
 
+from tests.machines.soak_faults import Faults
 from tests.machines.soak_flatness import QUANTITIES, judge
 from tests.machines.soak_stores import complete_uploads
 from tests.machines.soak_usage import COLUMNS
@@ -47,6 +51,17 @@ def test_a_service_that_stays_down_fails(tmp_path):
 
 def test_a_short_run_gets_no_verdict(tmp_path):
     assert verdict(tmp_path, minutes=10) is None
+
+
+@pytest.mark.parametrize("error", [None, AssertionError("no such unit")], ids=["done", "failed"])
+def test_a_fault_that_did_not_take_place_fails_the_run(error):
+    machine, stopping = mock.Mock(), threading.Event()
+    machine.peek.return_value = "succeeded\n"
+    machine.run.side_effect = machine.cut_power.side_effect = machine.cut_link.side_effect = error
+    stopping.set()
+    faults = Faults([machine] * 3, [], 1, stopping, print)
+    faults.inject_next()
+    assert faults.finish() == (error is None)
 
 
 class Names(set):
