@@ -17,7 +17,8 @@ from tests.machines.soak_setup import APP_PORT, MOUNTED_DATABASE, STEADY_PORT
 from tests.machines.writer import NODE_PORT, fetch
 
 ATTEMPT_S = 15
-FILLER_BYTES = 200
+# With rows of this size, the log's cache fills during the warm-up, and each quarter sees the log grow and shrink.
+FILLER_BYTES = 6000
 
 
 def names_in(result: dict[str, Any] | None) -> set[str] | None:
