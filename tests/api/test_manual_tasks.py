@@ -96,7 +96,7 @@ def test_a_dropped_table_without_a_continuous_backup(heading, database, make_ser
     shutil.copytree(tmp_path / "node", tmp_path / "stopped")
     server.start()
     file = "data.db" if database == "main" else f"data.db-databases/{identity}.db"
-    reader.values["/var/lib/quorate/data.db"] = f"stopped/{file}"
+    reader.values["/var/lib/quorate/data.db-databases/ID.db"] = f"stopped/{file}"
     reader.sql("DROP TABLE orders;")
 
     reader.follow(DROPPED, heading)
