@@ -5,15 +5,15 @@ import http.client
 import subprocess
 import threading
 import time
-import uuid
 
 from tests.harness.machines import Lab, Machine
 from tests.harness.machines.machine import SYSTEM
 from tests.harness.machines.switch import GATEWAY
 from tests.harness.paths import ROOT
 from tests.harness.waiting import PATIENCE_S, eventually
+from tests.harness.write_loop import WriteLoop
 from tests.machines.steps import STATUS_OF
-from tests.machines.writer import ATTEMPT_S, PAUSE_S, WRITES_OF_PROGRESS, fetch
+from tests.machines.writer import ATTEMPT_S, PAUSE_S, fetch
 
 PAGE, DIRECTORY, ADDRESS, UNIT = "start/compose.md", "/srv/wiki", "10.0.0.50", "quorate-run@wiki"
 IMAGE = f"{GATEWAY}:5000/wiki:latest"
@@ -134,30 +134,31 @@ class Uploader:
     has that address."""
 
     def __init__(self, lab: Lab, *earlier: str) -> None:
-        self._lab, self._names, self._longest_wait_s = lab, list(earlier), 0.0
+        self._lab, self._earlier = lab, list(earlier)
         self._is_closed = threading.Event()
         self._longest_overlap_s = 0.0
-        self._threads = [lab.as_client(self._upload), lab.as_client(self._watch_address)]
+        self._loop = WriteLoop(self._upload, lab.as_client, PAUSE_S)
+        self._watch = lab.as_client(self._watch_address)
 
     def wait_for_progress(self) -> None:
-        before = len(self._names)
-        eventually(lambda: len(self._names) - before >= WRITES_OF_PROGRESS, lambda: "\n".join(
+        self._loop.wait_for_progress(lambda: "\n".join(
             each.peek(f"journalctl -n 25 -u {UNIT}; docker ps -a") for each in self._lab.machines))
 
     def check(self, after: str) -> None:
         """Each upload has its file and its line."""
         self.wait_for_progress()
-        names, shown = list(self._names), show(self._lab)
+        names = self._earlier + [name for name, _ in self._loop.acknowledged]
+        shown = show(self._lab)
         assert [name for name in names if shown.count(name) != 2] == []
         assert any(each.has_address(ADDRESS) for each in self._lab.machines) and self._longest_overlap_s <= 1
         self._lab.note(f"after {after}: all {len(names)} uploads are there, and the client has waited "
-                       f"{self._longest_wait_s:.1f} s. The address was shared for {self._longest_overlap_s:.1f} s")
-        self._longest_wait_s = 0.0
+                       f"{self._loop.take_longest_wait_s():.1f} s. "
+                       f"The address was shared for {self._longest_overlap_s:.1f} s")
 
     def close(self) -> None:
         self._is_closed.set()
-        for thread in self._threads:
-            thread.result(PATIENCE_S)
+        self._loop.close()
+        self._watch.result(PATIENCE_S)
 
     def _watch_address(self) -> None:
         since = None
@@ -167,14 +168,9 @@ class Uploader:
             if since:
                 self._longest_overlap_s = max(self._longest_overlap_s, time.monotonic() - since + PAUSE_S)
 
-    def _upload(self) -> None:
-        last = time.monotonic()
-        while not self._is_closed.wait(PAUSE_S):
-            name = uuid.uuid4().hex
-            if fetch(http.client.HTTPConnection(ADDRESS, timeout=ATTEMPT_S), "/cgi-bin/upload", name) == name:
-                self._names.append(name)
-                self._longest_wait_s = max(self._longest_wait_s, time.monotonic() - last)
-                last = time.monotonic()
+    def _upload(self, name: str) -> str | None:
+        response = fetch(http.client.HTTPConnection(ADDRESS, timeout=ATTEMPT_S), "/cgi-bin/upload", name)
+        return response if response == name else None
 
 
 def show(lab: Lab, address: str = ADDRESS) -> list[str]:

@@ -1,22 +1,18 @@
 """A client outside the machines that keeps writing, to the nodes and to deploy/uploads.py on a volume."""
 
+import collections
 import http.client
-import itertools
 import json
 import ssl
-import threading
-import time
-import uuid
 from collections.abc import Callable
 from typing import Any
 
 from tests.harness.machines import Lab, Machine
 from tests.harness.waiting import PATIENCE_S, eventually
+from tests.harness.write_loop import WriteLoop
 
 NODE_PORT, UPLOADS_PORT = 8080, 8001
 ATTEMPT_S, PAUSE_S = 1, 0.1
-# More than can be under way when a fault begins.
-WRITES_OF_PROGRESS = 5
 
 
 def fetch(connection: http.client.HTTPConnection, path: str, body: str | None = None, **headers: str) -> str | None:
@@ -38,22 +34,15 @@ class Writer:
         self._lab, self._addresses = lab, [machine.address for machine in lab.machines]
         self._tls = ssl.create_default_context(cadata=admin.run("cat $QUORATE_CA"))
         self._token = admin.run("echo $QUORATE_TOKEN").strip()
-        self._is_closed = threading.Event()
-        # Each has the text that was written, and the response.
-        self._rows: list[tuple[str, str]] = []
-        self._uploads: list[tuple[str, str]] = []
-        self._longest_wait_s = {"rows": 0.0, "uploads": 0.0}
-        self._threads = [lab.as_client(lambda: self._write("rows", self._insert, self._rows)),
-                         lab.as_client(lambda: self._write("uploads", self._upload, self._uploads))]
+        self._loops = {"rows": self._start(self._insert), "uploads": self._start(self._upload)}
 
     def wait_for_progress(self) -> None:
-        rows, uploads = len(self._rows), len(self._uploads)
-        eventually(lambda: min(len(self._rows) - rows, len(self._uploads) - uploads) >= WRITES_OF_PROGRESS,
-                   lambda: f"{len(self._rows) - rows} more rows, and {len(self._uploads) - uploads} more uploads")
+        for kind, loop in self._loops.items():
+            loop.wait_for_progress(lambda kind=kind: f"The {kind} have stalled.")
 
     def check(self, node: Machine, owner: Machine) -> None:
         """All that was acknowledged is in the node's own replica, and in the owner's application."""
-        rows, uploads = list(self._rows), list(self._uploads)
+        rows, uploads = (list(loop.acknowledged) for loop in self._loops.values())
 
         def lost_rows() -> set[str]:
             index = json.loads(rows[-1][1])["index"]
@@ -67,27 +56,23 @@ class Writer:
 
         assert not self._lab.as_client(lost_rows).result(2 * PATIENCE_S)
         assert not self._lab.as_client(lost_uploads).result(2 * PATIENCE_S)
-        waits = ", ".join(f"{seconds:.1f} s for {kind}" for kind, seconds in self._longest_wait_s.items())
+        waits = ", ".join(f"{loop.take_longest_wait_s():.1f} s for {kind}" for kind, loop in self._loops.items())
         self._lab.note(f"{node.name} has all {len(rows)} acknowledged rows, and {owner.name} all {len(uploads)} "
                        f"uploads. The longest waits since the last check: {waits}")
-        self._longest_wait_s = dict.fromkeys(self._longest_wait_s, 0.0)
 
     def close(self) -> None:
-        self._is_closed.set()
-        for thread in self._threads:
-            thread.result(PATIENCE_S)
+        for loop in self._loops.values():
+            loop.close()
 
-    def _write(self, kind: str, send: Callable[[str, str], str | None], acknowledged: list[tuple[str, str]]) -> None:
-        addresses = itertools.cycle(self._addresses)
-        address, last = next(addresses), time.monotonic()
-        while not self._is_closed.wait(PAUSE_S):
-            text = uuid.uuid4().hex
-            if response := send(address, text):
-                acknowledged.append((text, response))
-                self._longest_wait_s[kind] = max(self._longest_wait_s[kind], time.monotonic() - last)
-                last = time.monotonic()
-            else:
-                address = next(addresses)
+    def _start(self, send: Callable[[str, str], str | None]) -> WriteLoop:
+        addresses = collections.deque(self._addresses)
+
+        def send_or_rotate(text: str) -> str | None:
+            if not (response := send(addresses[0], text)):
+                addresses.rotate(-1)
+            return response
+
+        return WriteLoop(send_or_rotate, self._lab.as_client, PAUSE_S)
 
     def _insert(self, address: str, text: str) -> str | None:
         statement = {"sql": "INSERT INTO greeting VALUES (?)", "params": [text]}

@@ -5,50 +5,35 @@ import http.client
 import os
 import pathlib
 import sys
-import uuid
 from concurrent.futures import ThreadPoolExecutor
-from threading import Event
 
 from test_edits import CHANGE_ROWS, FILL
 from test_rewound_cluster import copy_node, directories_set_aside, put_back
-from volumes import BINARY, PATIENCE_S, SHORT_LEASE_MS, Cluster, Host, check_equal, free_ports, urls_of, wait_until
+from volumes import BINARY, PATIENCE_S, SHORT_LEASE_MS, Cluster, Host, check_equal, free_ports, urls_of
 
 # isort: split
 from test_upgrade_under_mount import FLAGS, restart
 
 from tests.harness.paths import ROOT
-from tests.machines.writer import WRITES_OF_PROGRESS, fetch
+from tests.harness.write_loop import WriteLoop
+from tests.machines.writer import fetch
 
 PAUSE_S = 0.02
 CHECK_INTEGRITY = "import sqlite3; print(*sqlite3.connect('uploads.db').execute('PRAGMA integrity_check').fetchone())"
 
 
-class Uploader:
+class Uploader(WriteLoop):
     """Keeps uploading to deploy/uploads.py, which stores a file and a row for each upload."""
 
     def __init__(self, port):
-        self._port, self._is_closed, self._acknowledged = port, Event(), []
-        self._thread = ThreadPoolExecutor(1).submit(self._upload)
-
-    def wait_for_progress(self):
-        goal = len(self._acknowledged) + WRITES_OF_PROGRESS
-        assert wait_until(lambda: len(self._acknowledged) >= goal, PATIENCE_S)
+        self._port = port
+        super().__init__(lambda text: self._fetch("/", text), ThreadPoolExecutor(1).submit, PAUSE_S)
 
     def lost(self):
-        return [path for path, text in self._acknowledged if self._fetch(path) != text]
-
-    def close(self):
-        self._is_closed.set()
-        self._thread.result()
+        return [path for text, path in self.acknowledged if self._fetch(path.strip()) != text]
 
     def _fetch(self, path, body=None):
         return fetch(http.client.HTTPConnection("127.0.0.1", self._port, timeout=PATIENCE_S), path, body)
-
-    def _upload(self):
-        while not self._is_closed.wait(PAUSE_S):
-            text = uuid.uuid4().hex
-            if path := self._fetch("/", text):
-                self._acknowledged.append((path.strip(), text))
 
 
 def test_all_nodes_and_then_all_hosts_are_upgraded_under_writes(tmp_path):
