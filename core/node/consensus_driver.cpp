@@ -22,6 +22,7 @@ ConsensusDriver::ConsensusDriver(Options options, StoredLog stored)
       room_(options_.log) {
   // A lane may open before the first run, and must know that entries are still to come.
   view_.last_index = raft_.log().last_index();
+  view_.log_bytes = options_.log.bytes();
 }
 
 void ConsensusDriver::start() {

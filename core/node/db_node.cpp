@@ -22,6 +22,9 @@ DbNode::~DbNode() {
 }
 
 void DbNode::start() {
+  // The bytes that lead to a flush are counted anew in each run. A node with short runs would never
+  // flush, and so hold the log on all nodes.
+  if (driver_.view().log_bytes >= node_.limits().flush_bytes) lanes_.anchor().move_on();
   driver_.start();
   lanes_.start();
   node_.writer().post([this] { sweep(); });

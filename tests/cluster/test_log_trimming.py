@@ -1,0 +1,37 @@
+"""The log is trimmed although no node runs for long."""
+
+import re
+import time
+
+import pytest
+from processes import PATIENT
+from tenants import QUICK_STOP, Tenants
+
+from tests.harness.waiting import eventually
+
+# A node flushes after 32 MiB.
+MIB_OF_A_RUN, RUNS = 20, 5
+# After 2 s without a write, it stores its catalog. It does not count those entries again after a restart.
+QUIET_S = 2.5
+
+
+def log_mib(node):
+    return float(re.search(r"^quorate_node_log_bytes\S* (\S+)", node.request("GET", "/metrics").text, re.M)[1]) / 2**20
+
+
+@pytest.mark.parametrize("database", ["main", "shop"])
+def test_a_follower_that_keeps_restarting_does_not_hold_the_log(make_cluster, database):
+    cluster = make_cluster(flags=[*PATIENT, *QUICK_STOP])
+    tenants = Tenants(cluster, *{database} - {"main"})
+    tenants.write(database, "CREATE TABLE large AS SELECT NULL AS value")
+    follower = cluster.others(cluster.leader())[0]
+    for _ in range(RUNS):
+        for _ in range(MIB_OF_A_RUN // 2):
+            tenants.write(database, "UPDATE large SET value = randomblob(2 << 20)")
+        tenants.check(follower)
+        time.sleep(QUIET_S)
+        follower.kill()
+        cluster.start_node(follower)
+    tenants.add()
+    tenants.check()
+    eventually(lambda: max(map(log_mib, cluster)) < 70, lambda: [log_mib(node) for node in cluster])
