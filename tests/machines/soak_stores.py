@@ -18,7 +18,7 @@ from tests.machines.writer import NODE_PORT, fetch
 
 ATTEMPT_S = 15
 # With rows of this size, the log's cache fills during the warm-up, and each quarter sees the log grow and shrink.
-FILLER_BYTES = 6000
+FILLER_BYTES = 12_000
 
 
 def names_in(result: dict[str, Any] | None) -> set[str] | None:
