@@ -2,6 +2,7 @@
 asked over HTTP."""
 
 import pathlib
+import re
 import sqlite3
 import sys
 
@@ -75,6 +76,9 @@ class Node(Host):
         response = self.query(sql, **fields)
         assert response.status_code == 200, f"{self.name}: {response.text[:1000]}"
         return response.json()["rows"]
+
+    def log_bytes(self):
+        return int(float(re.search(r"^quorate_node_log_bytes\S* (\S+)", self.request("GET", "/metrics").text, re.M)[1]))
 
     def status(self):
         """GET /v1/cluster, or None while it does not answer."""

@@ -1,6 +1,5 @@
 """The log is trimmed although no node runs for long."""
 
-import re
 import time
 
 import pytest
@@ -13,10 +12,6 @@ from tests.harness.waiting import eventually
 MIB_OF_A_RUN, RUNS = 20, 5
 # After 2 s without a write, it stores its catalog. It does not count those entries again after a restart.
 QUIET_S = 2.5
-
-
-def log_mib(node):
-    return float(re.search(r"^quorate_node_log_bytes\S* (\S+)", node.request("GET", "/metrics").text, re.M)[1]) / 2**20
 
 
 @pytest.mark.parametrize("database", ["main", "shop"])
@@ -34,4 +29,5 @@ def test_a_follower_that_keeps_restarting_does_not_hold_the_log(make_cluster, da
         cluster.start_node(follower)
     tenants.add()
     tenants.check()
-    eventually(lambda: max(map(log_mib, cluster)) < 70, lambda: [log_mib(node) for node in cluster])
+    eventually(lambda: all(node.log_bytes() < 70 * 2**20 for node in cluster),
+               lambda: [node.log_bytes() for node in cluster])

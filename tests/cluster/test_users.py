@@ -1,7 +1,6 @@
 """Who may do what, on nodes that cannot know the users by themselves."""
 
 import concurrent.futures
-import re
 import time
 
 import requests
@@ -153,13 +152,10 @@ def test_a_new_token_adds_as_little_to_the_log_among_many_as_among_few(make_clus
         node.session.headers.update(admin)
     follower = cluster.others(leader)[0]
 
-    def log_bytes():
-        return int(float(re.search(r"^quorate_node_log_bytes\S* (\S+)", leader.request("GET", "/metrics").text, re.M)[1]))
-
     def add_tokens(node, number):
-        before = log_bytes()
+        before = leader.log_bytes()
         tokens = [node.request("POST", "/v1/tokens", {"user": "ada", "note": "n" * 200}).json() for _ in range(number)]
-        return tokens, log_bytes() - before
+        return tokens, leader.log_bytes() - before
     first, among_few = add_tokens(follower, 10)
     add_tokens(leader, 200)
     last, among_many = add_tokens(follower, 10)
