@@ -35,7 +35,7 @@ class WriteLoop:
 
     def close(self) -> None:
         self._is_closed.set()
-        self._thread.result(2 * PATIENCE_S)
+        self._thread.result(PATIENCE_S)
 
     def _run(self, send: Callable[[str], str | None], pause_s: float) -> None:
         last = time.monotonic()
