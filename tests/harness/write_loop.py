@@ -25,8 +25,12 @@ class WriteLoop:
         self._thread = start(lambda: self._run(send, pause_s))
 
     def wait_for_progress(self, explain: Callable[[], object] | None = None) -> None:
+        eventually(self.progress_from_now(), explain)
+
+    def progress_from_now(self) -> Callable[[], bool]:
+        """Returns a condition that holds once a write that began after this call has been acknowledged."""
         goal = len(self.acknowledged) + WRITES_OF_PROGRESS
-        eventually(lambda: len(self.acknowledged) >= goal, explain)
+        return lambda: len(self.acknowledged) >= goal
 
     def take_longest_wait_s(self) -> float:
         """Returns the longest time between two acknowledgements since the last call."""

@@ -37,8 +37,12 @@ class Writer:
         self._loops = {"rows": self._start(self._insert), "uploads": self._start(self._upload)}
 
     def wait_for_progress(self) -> None:
-        for kind, loop in self._loops.items():
-            loop.wait_for_progress(lambda kind=kind: f"The {kind} have stalled.")
+        progress = {kind: loop.progress_from_now() for kind, loop in self._loops.items()}
+
+        def stalled() -> list[str]:
+            return [kind for kind, has_progressed in progress.items() if not has_progressed()]
+
+        eventually(lambda: not stalled(), lambda: f"The {' and the '.join(stalled())} have stalled.")
 
     def check(self, node: Machine, owner: Machine) -> None:
         """All that was acknowledged is in the node's own replica, and in the owner's application."""
