@@ -4,11 +4,18 @@
 #include <unistd.h>
 
 #include <array>
+#include <cstddef>
 #include <thread>
 
 #include "clients/fuse/kernel_mounts.hpp"
 #include "clients/fuse/libfuse.hpp"
 #include "clients/fuse/mount_point.hpp"
+
+// tcmalloc's own interface. Builds with sanitizers have another allocator.
+extern "C" {
+// NOLINTNEXTLINE(readability-identifier-naming)
+__attribute__((weak)) int MallocExtension_SetNumericProperty(const char* name, std::size_t value);
+}
 
 namespace quorate::fuse {
 namespace {
@@ -16,6 +23,14 @@ namespace {
 // Each request that waits for the cluster or for a lock occupies a thread.
 constexpr unsigned kMaxFuseThreads = 1'024;
 constexpr unsigned kMaxIdleFuseThreads = 16;
+
+// Requests go to the threads by turns, so the allocator's cache of each one fills slowly. Up to its
+// own limit of 32 MiB, that takes hours and looks like a leak.
+void limit_thread_caches() {
+  constexpr std::size_t kBytesOfAll = 2UL * 1024 * 1024;
+  if (MallocExtension_SetNumericProperty != nullptr)
+    MallocExtension_SetNumericProperty("tcmalloc.max_total_thread_cache_bytes", kBytesOfAll);
+}
 
 // Starts a process that unmounts the directory if this one leaves it dead. libfuse's auto_unmount
 // gives up if it looks while the kernel is still aborting the connection. Other threads are
@@ -67,6 +82,7 @@ Result<fuse_session*> FuseSession::mount(const SessionOptions& options,
 }
 
 void FuseSession::serve() {
+  limit_thread_caches();
   std::thread([this] {
     fuse_loop_config* const threads = fuse_loop_cfg_create();
     fuse_loop_cfg_set_max_threads(threads, kMaxFuseThreads);
