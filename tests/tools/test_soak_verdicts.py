@@ -14,14 +14,16 @@ from tests.machines.soak_usage import COLUMNS
 from tests.machines.soak_writer import SoakWriter
 
 
-def verdict(directory, minutes=120, **curves):
-    """Each curve gives a column's value for a minute. The other columns are constant."""
+def verdict(directory, minutes=120, beside=None, **curves):
+    """Each curve gives a column's value for a minute. The other columns are constant, and so is the row `beside`."""
     with (directory / "usage.csv").open("w") as file:
         table = csv.DictWriter(file, COLUMNS)
         table.writeheader()
         for seconds in range(15, 60 * minutes, 15):
             row = {"seconds": seconds, "machine": "m1", "service": "node"} | dict.fromkeys(QUANTITIES, 50)
             table.writerow(row | {column: curve(seconds / 60) for column, curve in curves.items()})
+            if beside:
+                table.writerow(row | beside)
     return judge(directory / "usage.csv")
 
 
@@ -43,6 +45,16 @@ def test_a_wal_may_grow_only_to_its_limit(tmp_path):
 def test_a_restart_on_the_spared_machine_fails(tmp_path):
     [problem] = verdict(tmp_path, stack=lambda minute: 7 if minute < 70 else 8)
     assert "restarted" in problem
+
+
+@pytest.mark.parametrize(("quantity", "restarts", "level", "is_flat"), [
+    ("resident_mib", True, 130, True), ("resident_mib", True, 190, False), ("resident_mib", False, 130, False),
+    ("descriptors", True, 130, False), ("disk_mib", True, 130, False)])
+def test_only_restarted_memory_may_rise_to_that_on_the_spared_machine(tmp_path, quantity, restarts, level, is_flat):
+    problems = verdict(tmp_path, beside={quantity: 180}, machine=lambda _: "m2",
+                       stack=lambda minute: restarts and minute > 70,
+                       **{quantity: lambda minute: level if minute > 70 else 50})
+    assert problems == ([] if is_flat else [f"{quantity} of the node on m2"])
 
 
 def test_a_service_that_stays_down_fails(tmp_path):
