@@ -3,7 +3,8 @@
     /usr/bin/python3 tests/released/make_fixtures.py BINARY COMMIT FIRST_PORT [NAME...]
 
 Each fixture is an archive in tests/released/COMMIT: the files of all nodes, and manifest.json with what clients were
-told. A release needs ten ports for each fixture, below 20000, that no other one has.
+told. A release needs ten ports for each fixture, below 20000, that no other one has. A fixture that continues
+an earlier one keeps the ports of that.
 """
 
 import argparse
@@ -14,15 +15,17 @@ import shutil
 import tarfile
 import tempfile
 import time
+from collections.abc import Callable
 
 import shop
-from deployment import BACKUPS, HISTORY_FLAGS, PORTS_PER_FIXTURE, Deployment, transaction
+from deployment import BACKUPS, HISTORY_FLAGS, PORTS_PER_FIXTURE, Deployment
 from joined import STORED_DIRECTORY, move_settings
 from recording import Recording
+from stored import Stored
+from upgrade_scenarios import UPGRADES
 from volume_scenarios import volume_killed, volume_stopped
 
-from tests.harness.commands import environment, run
-from tests.harness.process import Process
+from tests.harness.commands import run
 
 NOTES = """CREATE TABLE note (id INTEGER PRIMARY KEY, text); CREATE INDEX note_text ON note (lower(text));
 INSERT INTO note (text) SELECT 'Note ' || value FROM generate_series(1, 300); DELETE FROM note WHERE id % 7 = 0"""
@@ -93,23 +96,8 @@ def processes_stopped(recording: Recording) -> None:
 
 
 def processes_killed(recording: Recording) -> None:
-    """The log of n1 lags, and ends with an entry that was never committed. n2 has applied everything, n3 has not."""
-    cluster = recording.cluster
     recording.begin(with_users=True)
-    cluster.wait_until(lambda: cluster.wait_settled()["leader"] == "n1")
-    for name in ("n2", "n3"):
-        cluster[name].pause()
-    lost = {**transaction("INSERT INTO reading VALUES ('never committed', 0)"), "timeout_ms": 300}
-    assert cluster["n1"].request("POST", "/v1/transactions", json=lost).json()["outcome"] == "unknown"
-    cluster.kill()
-    for name in ("n2", "n3"):
-        cluster[name].start()
-    cluster.wait_ready(cluster["n2"], cluster["n3"])
-    recording.write_round()
-    lose_writes = recording.prepare_power_failure(cluster["n3"], "n3")
-    recording.write_round()
-    cluster.kill()
-    lose_writes()
+    recording.crash_unevenly()
 
 
 def witness_killed(recording: Recording) -> None:
@@ -178,16 +166,6 @@ def join_three(cluster: Deployment) -> None:
         cluster.run("node", "wait", "--count", str(number + 1))
 
 
-def write_through_killed_mount(cluster: Deployment) -> None:
-    """It leaves its cache and its directory, and stays the owner of app.db."""
-    words = ["mount", "mount", "--cache", "cache", "--exclusive", "--database", "app.db", "--",
-             "sh", "-c", 'sqlite3 mount/app.db "$0" && echo written && sleep 600', NOTES]
-    with Process(cluster.directory.with_name("mount.log"), cluster.directory,
-                 environment(**cluster.client_variables())) as mount:
-        mount.launch([cluster.binary, *words]).wait_for(lambda: "written" in mount.log().splitlines())
-    cluster.wait_until(lambda: str(cluster.directory) not in pathlib.Path("/proc/self/mounts").read_text())
-
-
 def joined_killed(recording: Recording) -> None:
     """With further databases, forks, a deleted database, a mounted one that has an owner, and a backup of them all.
     One database is older than the backup."""
@@ -201,7 +179,7 @@ def joined_killed(recording: Recording) -> None:
     cluster.stop()
     cluster.start(*BACKUPS)
     cluster.wait_backed_up(manifest["index"])
-    write_through_killed_mount(cluster)
+    recording.write_through_killed_mount(NOTES)
     for fork, source in (("staging", "shop"), ("of-main", "main"), ("copy.db", "app.db")):
         cluster.run("db", "create", fork, "--from", source)
     cluster.run("db", "create", "gone")
@@ -215,11 +193,7 @@ def joined_killed(recording: Recording) -> None:
             server.on(name).write(*statements)
     recording.write_with_key("POST", "/db/shop/v1/tables/customer/rows", json={"name": "Once"})
     recording.write_round()
-    notes = ["SELECT * FROM note ORDER BY lower(text)"]
-    queries = dict.fromkeys(("shop", "staging", "of-main"), shop.QUERIES) | {"app.db": notes, "copy.db": notes}
-    manifest["databases"] = {name: {"id": server.call("GET", f"/v1/databases/{name}")["id"],
-                                    "rows": {sql: server.on(name).rows(sql) for sql in queries[name]}}
-                             for name in queries}
+    recording.note_databases()
     cluster.wait_backed_up(manifest["index"])
     cluster.kill()
     move_settings(cluster.directory, str(cluster.directory), STORED_DIRECTORY)
@@ -235,6 +209,20 @@ def without_owner(member: tarfile.TarInfo) -> tarfile.TarInfo:
     member.uid = member.gid = member.mtime = 0
     member.uname = member.gname = ""
     return member
+
+
+def write_fixture(recording: Recording, scenario: Callable[[Recording], None], target: pathlib.Path) -> None:
+    cluster = recording.cluster
+    try:
+        scenario(recording)
+    finally:
+        cluster.close()
+    manifest = {"layout": cluster.layout, "first_port": cluster.first_port, **recording.manifest}
+    (cluster.directory / "manifest.json").write_text(json.dumps(manifest))
+    path = target / f"{scenario.__name__}.tar.xz"
+    with tarfile.open(path, "w:xz", preset=8) as archive:
+        archive.add(cluster.directory, ".", filter=without_owner)
+    print(f"{path.name}: {path.stat().st_size} bytes")
 
 
 def main() -> None:
@@ -253,24 +241,22 @@ def main() -> None:
         scenarios.append(("joined", joined_killed))
     if "volume" in commands:
         scenarios += [("embedded", volume_stopped), ("processes", volume_killed)]
-    for number, (layout, scenario) in enumerate(scenarios):
+    if arguments.commit == "9742d606":
+        scenarios += UPGRADES
+    for number, (start, scenario) in enumerate(scenarios):
         if arguments.names and scenario.__name__ not in arguments.names:
             continue
         with tempfile.TemporaryDirectory() as scratch:
             directory = pathlib.Path(scratch) / "data"
-            directory.mkdir()
-            port = arguments.first_port + number * PORTS_PER_FIXTURE
-            recording = Recording(Deployment(arguments.binary, directory, layout, port), options)
-            try:
-                scenario(recording)
-            finally:
-                recording.cluster.close()
-            manifest = {"layout": layout, "first_port": port, **recording.manifest}
-            (directory / "manifest.json").write_text(json.dumps(manifest))
-            path = target / f"{scenario.__name__}.tar.xz"
-            with tarfile.open(path, "w:xz", preset=8) as archive:
-                archive.add(directory, ".", filter=without_owner)
-            print(f"{path.name}: {path.stat().st_size} bytes")
+            if (start, scenario) in UPGRADES:
+                stored = Stored(start, directory, arguments.binary)
+                recording = Recording(stored, options)
+                recording.manifest = stored.manifest | {"continues": start}
+            else:
+                directory.mkdir()
+                port = arguments.first_port + number * PORTS_PER_FIXTURE
+                recording = Recording(Deployment(arguments.binary, directory, start, port), options)
+            write_fixture(recording, scenario, target)
 
 
 if __name__ == "__main__":

@@ -1,12 +1,18 @@
 """The writes that fill a fixture, and its manifest."""
 
 import datetime
+import pathlib
 import secrets
 import time
 from collections.abc import Callable
 
 import shop
 from deployment import Deployment, Json, Process, transaction
+
+from tests.harness import process as harness
+from tests.harness.commands import environment
+
+KEYS_PER_ROUND = 3
 
 
 class Recording:
@@ -16,7 +22,6 @@ class Recording:
         self.cluster = cluster
         self.has_users = "--admin-token-file" in options
         self.has_backups = "--backup-to" in options
-        self.rounds = 0
         self.manifest: Json = {"keys": [], "users": [], "moments": [], "mode": "quorum"}
 
     def begin(self, with_users: bool = False) -> None:
@@ -40,12 +45,12 @@ class Recording:
 
     def write_round(self) -> None:
         server = self.cluster.first()
-        self.rounds += 1
+        number = len(self.manifest["keys"]) // KEYS_PER_ROUND + 1
         if self.manifest["users"]:
-            self.add_user(f"clerk{self.rounds}", {"role": "read", "tables": {"audit": "none"}})
-        for statements in shop.writes(self.rounds):
+            self.add_user(f"clerk{number}", {"role": "read", "tables": {"audit": "none"}})
+        for statements in shop.writes(number):
             server.write(*statements)
-        self.write_with_key("POST", "/v1/tables/customer/rows", json={"name": f"Row {self.rounds}"})
+        self.write_with_key("POST", "/v1/tables/customer/rows", json={"name": f"Row {number}"})
         self.write_with_key("POST", "/v1/ingest?sql=INSERT+INTO+reading+VALUES+(?,?)&rows_per_transaction=2",
                             data='["a",1]\n["b",2.5]\n["c","three"]\n', content_type="application/x-ndjson")
         receipt = self.write_with_key("POST", "/v1/transactions", json=transaction(
@@ -65,6 +70,44 @@ class Recording:
         time.sleep(1.1)
         now = datetime.datetime.now(datetime.timezone.utc).strftime("%Y-%m-%dT%H:%M:%SZ")
         self.manifest["moments"].append({"time": now, "index": self.manifest["index"], "rows": self.manifest["rows"]})
+
+    def note_databases(self) -> None:
+        """Those whose names end in .db are mounted ones."""
+        server, notes = self.cluster.first(), ["SELECT * FROM note ORDER BY lower(text)"]
+        listed = {each["name"]: each["id"] for each in server.call("GET", "/v1/databases")["databases"]}
+        queries = {name: notes if name.endswith(".db") else shop.QUERIES for name in listed if name != "main"}
+        self.manifest["databases"] = {
+            name: {"id": listed[name], "rows": {sql: server.on(name).rows(sql) for sql in queries[name]}}
+            for name in queries}
+
+    def write_through_killed_mount(self, sql: str) -> None:
+        """It leaves its cache and its directory, and stays the owner of app.db."""
+        cluster = self.cluster
+        words = ["mount", "mount", "--cache", "cache", "--exclusive", "--database", "app.db", "--",
+                 "sh", "-c", 'sqlite3 mount/app.db "$0" && echo written && sleep 600', sql]
+        with harness.Process(cluster.directory.with_name("mount.log"), cluster.directory,
+                             environment(**cluster.client_variables())) as mount:
+            mount.launch([cluster.binary, *words]).wait_for(lambda: "written" in mount.log().splitlines())
+        cluster.wait_until(lambda: str(cluster.directory) not in pathlib.Path("/proc/self/mounts").read_text())
+
+    def crash_unevenly(self, *flags: str) -> None:
+        """The log of n1 lags, and ends with an entry that was never committed. n2 has applied everything, n3 has not.
+        The flags are those of the running processes."""
+        cluster = self.cluster
+        cluster.wait_until(lambda: cluster.wait_settled()["leader"] == "n1")
+        for name in ("n2", "n3"):
+            cluster[name].pause()
+        lost = {**transaction("INSERT INTO reading VALUES ('never committed', 0)"), "timeout_ms": 300}
+        assert cluster["n1"].request("POST", "/v1/transactions", json=lost).json()["outcome"] == "unknown"
+        cluster.kill()
+        for name in ("n2", "n3"):
+            cluster[name].start(*flags)
+        cluster.wait_ready(cluster["n2"], cluster["n3"])
+        self.write_round()
+        lose_writes = self.prepare_power_failure(cluster["n3"], "n3")
+        self.write_round()
+        cluster.kill()
+        lose_writes()
 
     def download_backup(self) -> bytes:
         response = self.cluster.first().request("GET", "/v1/backup")

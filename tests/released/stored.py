@@ -20,11 +20,13 @@ def without_nodes(response: Json) -> Json:
 
 
 class Stored(Deployment):
-    def __init__(self, fixture: str, directory: pathlib.Path) -> None:
+    def __init__(self, fixture: str, directory: pathlib.Path, binary: pathlib.Path = BINARY) -> None:
         directory.mkdir()
         run("tar", "-xmf", HERE / f"{fixture}.tar.xz", "-C", directory)
         self.manifest = json.loads((directory / "manifest.json").read_text())
-        super().__init__(BINARY, directory, self.manifest["layout"], self.manifest["first_port"])
+        super().__init__(binary, directory, self.manifest["layout"], self.manifest["first_port"])
+        # The release that has created the cluster.
+        self.origin: str = self.manifest.get("continues", fixture).partition("/")[0]
         if self.layout == "joined":
             move_settings(directory, STORED_DIRECTORY, str(directory))
             redate_authority(directory)

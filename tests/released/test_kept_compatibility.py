@@ -32,7 +32,7 @@ def test_the_release_outlives_the_files_that_showed_it(unpack: Callable[[str], A
 
 @pytest.mark.parametrize(("release", "is_continued"),
                          [("661975b", False), ("de06dacc", False), ("de06dacc", True), ("fde1d31b", False),
-                          ("9703e153", False)])
+                          ("9703e153", False), ("9742d606", False)])
 def test_a_restore_keeps_the_release(unpack: Callable[[str], Any], release: str, is_continued: bool) -> None:
     cluster = unpack(f"{release}/embedded_stopped")
     if is_continued:

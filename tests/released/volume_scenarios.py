@@ -17,14 +17,14 @@ def set_settings(recording: Recording, settings: dict[str, str]) -> None:
 def begin_volume(recording: Recording) -> Host:
     """The backup's first snapshot has edits and settings. Its key is a secret of the cluster."""
     cluster, manifest = recording.cluster, recording.manifest
-    recording.begin(with_users=True)
     cluster.run("db", "create", VOLUME)
     cluster.run("user", "set", "host", "--database", VOLUME, "--role", "admin")
     manifest["host_token"] = cluster.run("token", "create", "host", "--database", VOLUME)
     host = Host(cluster, "cache", manifest["host_token"])
     host.run("fill", "edit")
     assert all(count_edits(cluster))
-    recording.create_backup_key()
+    if not (cluster.directory / "backup.key").exists():
+        recording.create_backup_key()
     set_settings(recording, {"max-statements": "50", "backup-every-ms": "50", "backup-key-file": "backup.key",
                              "backup-to": BACKUP_TO})
     recording.write_round()
@@ -45,6 +45,11 @@ def end_volume(recording: Recording, host: Host) -> None:
 
 
 def volume_stopped(recording: Recording) -> None:
+    recording.begin(with_users=True)
+    stop_with_volume(recording)
+
+
+def stop_with_volume(recording: Recording) -> None:
     host = begin_volume(recording)
     host.run("edit")
     end_volume(recording, host)
@@ -54,6 +59,7 @@ def volume_stopped(recording: Recording) -> None:
 def volume_killed(recording: Recording) -> None:
     """The killed host still owns the volume. n3 lacks its last edits, and the last settings."""
     cluster = recording.cluster
+    recording.begin(with_users=True)
     host = begin_volume(recording)
     cluster.wait_until(lambda: cluster.wait_settled()["leader"] == "n1")
     cluster["n3"].kill()
