@@ -15,8 +15,8 @@ waiting usual ./dev test
 for group in openapi sdk cluster mount volume released chaos packages machines api; do
   waiting "$group" ./dev test long "$group"
 done
-for release in 9703e153 fde1d31b de06dacc; do waiting "$release" ./dev released "$release" --changed; done
-waiting upgrades ./dev upgrades fde1d31b
+for release in 9742d606 9703e153; do waiting "$release" ./dev released "$release" --changed; done
+waiting upgrades ./dev upgrades 9703e153
 waiting tsan ./dev tsan cluster
 waiting asan-fuse ./dev asan mount volume
 waiting tsan-fuse ./dev tsan mount volume

@@ -16,6 +16,8 @@ from tools.released import RELEASES
 TABLE = Path("server/app/added_fields.json")
 PROBLEM = "problem"
 ANY_NAME = "*"
+# From this release on, generated clients accept unknown fields.
+FIRST_TOLERANT = "1.0"
 
 Node = dict[str, Any]
 
@@ -84,6 +86,8 @@ def table_text() -> str:
     responses = today.responses()
     parts = []
     for release, version in RELEASES.items():
+        if version >= FIRST_TOLERANT:
+            continue
         former = released_document(release)
         trees = {route: added(former, old, today, responses[route]) for route, old in former.responses().items()}
         lines = [f'    "{route}": {json.dumps(tree)}' for route, tree in trees.items() if tree]

@@ -88,13 +88,13 @@ command_fuzz_api() {
 }
 
 command_released() {
-  local release creator binary releases=(2aa78ee 661975b de06dacc fde1d31b "$LAST_RELEASE") servers=()
+  local release creator binary releases=(2aa78ee 661975b de06dacc fde1d31b 9703e153 "$LAST_RELEASE") servers=()
   [[ ${1:--} == -* ]] || releases=("$1")
   setup
   build release quorate sqlite_shared
   [[ ${1:-} == 2aa78ee ]] || { install_for_group api; start_postgres; }
   install_for_group sdk
-  if [[ ${releases[*]} == *9703e153* ]]; then
+  if [[ ${releases[*]} =~ 9703e153|$LAST_RELEASE ]]; then
     install_for_group mount
     install_for_group volume
   fi
@@ -110,7 +110,7 @@ command_released() {
   /usr/bin/python3 -m tools.released "$@" "${servers[@]}"
 }
 
-# upgrades [REF]: from the last release, or from 0.2, 0.3 or 0.4.
+# upgrades [REF]: from the last release, or from any since 0.2.
 command_upgrades() {
   local release=${1:-$LAST_RELEASE} binary file tests=(cluster/test_rolling_upgrade.py)
   setup

@@ -21,14 +21,15 @@ from tools.new_files import NoHistoryError, require_commit
 from tools.released_repairs import repair_tests
 
 # Each release with its version, the oldest first.
-RELEASES = {"2aa78ee": "0.1", "661975b": "0.2", "de06dacc": "0.3", "fde1d31b": "0.4", "9703e153": "0.5"}
+RELEASES = {"2aa78ee": "0.1", "661975b": "0.2", "de06dacc": "0.3", "fde1d31b": "0.4", "9703e153": "0.5",
+            "9742d606": "1.0"}
 # The last release whose clusters record no `compatibility`, and so can pass for those of an earlier one.
 STAND_IN = "fde1d31b"
 # The groups of tests, each with the first release whose tests are run. Outside `api`, names begin with the group.
 GROUPS = {"api": "0.1", "sdk": "0.1", "mount": "0.5", "volume": "0.5"}
 # These measure, inject faults or upgrade. They say nothing about programs that were written against the release.
 NOT_RUN = ("mount/test_mount_bench.py", "mount/test_mount_chaos.py", "mount/test_upgrade_under_mount.py",
-           "volume/test_volume_chaos.py")
+           "volume/test_service_chaos.py", "volume/test_upgrade_under_host.py", "volume/test_volume_chaos.py")
 # For a release, two later commits between which its tests only changed how they wait, launch and run commands. With
 # --changed, a test is not run again for that.
 REWRITES = {"9703e153": ("75db8e54", "b3b2c436")}
@@ -42,7 +43,7 @@ PLUGINS = (Path("tests/live_directories.py"), Path("tests/released_clusters.py")
 TIMEOUT_S = 3600
 TEST_TIMEOUT_S = 600
 # A test of 661975b stops the commits of the PostgreSQL server that all share.
-WORKERS = {"2aa78ee": 2, "661975b": 1, "de06dacc": 2, "fde1d31b": 2, "9703e153": 2}
+WORKERS = {"2aa78ee": 2, "661975b": 1, "de06dacc": 2, "fde1d31b": 2, "9703e153": 2, "9742d606": 2}
 # With this line, a release's tests reject every field that its openapi.yaml does not name. test_added_fields.py
 # covers the clients that do.
 CLOSES_SCHEMAS = 'schema.setdefault("additionalProperties", False)'

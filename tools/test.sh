@@ -4,7 +4,8 @@ source tools/build.sh
 source tools/releases.sh
 source tools/sanitizers.sh
 
-readonly LAST_RELEASE=9703e153
+readonly LAST_RELEASE=9742d606
+readonly RELEASE_0_5=9703e153
 readonly SANITIZER_PACKAGES=(libclang-rt-19-dev llvm-19)
 readonly USUAL_PACKAGES=(
   python3 python3-{jsonschema,prometheus-client,pytest,pytest-timeout,pytest-xdist,requests,yaml} fuse3
@@ -167,11 +168,16 @@ prepare() {
     install_packages "${CHAOS_PACKAGES[@]}"
   fi
   ((${#targets[@]} == 0)) || build "$preset" "${targets[@]}"
-  if [[ $preset == release && $suite =~ ^(all|long)$ && " $groups " =~ \ (cluster|mount|volume|machines)\  ]]; then
+  if [[ $preset == release && $suite =~ ^(all|long)$ && " $groups " =~ \ (cluster|mount|volume)\  ]]; then
     QUORATE_LAST_RELEASE=$(release_binary "$LAST_RELEASE")
     export QUORATE_LAST_RELEASE
   fi
-  if [[ " $* " == *" machines "* ]]; then ./dev package; install_machine_system build/packages/*.deb; fi
+  if [[ " $* " == *" machines "* ]]; then
+    QUORATE_RELEASE_0_5=$(release_binary "$RELEASE_0_5")
+    export QUORATE_RELEASE_0_5
+    ./dev package
+    install_machine_system build/packages/*.deb
+  fi
   if has_sanitized_python_tests "$preset" "$@"; then prepare_sanitized_python_tests "$preset"; fi
 }
 

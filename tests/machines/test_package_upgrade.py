@@ -10,7 +10,7 @@ from tests.harness.commands import run
 from tests.harness.paths import ROOT
 from tests.machines.steps import CONFIG, block, built_package, install, join_command, listens_at, log_in
 
-# QUORATE_LAST_RELEASE must have the fault of this commit, which takes that line for the user's choice.
+# QUORATE_RELEASE_0_5 names the server of this commit, which takes that line for the user's choice.
 FORMER = "9703e153"
 
 
@@ -24,7 +24,7 @@ def former_package(tmp_path_factory):
     run("dpkg-deb", "--raw-extract", built_package(), tree)
     shutil.rmtree(tree / "usr/share")
     (tree / "DEBIAN/md5sums").unlink()
-    shutil.copy(os.environ["QUORATE_LAST_RELEASE"], tree / "usr/bin/quorate")
+    shutil.copy(os.environ["QUORATE_RELEASE_0_5"], tree / "usr/bin/quorate")
     for script in ("postinst", "prerm", "postrm"):
         (tree / "DEBIAN" / script).write_text(former(f"deploy/debian/{script}"))
     (tree / "DEBIAN/conffiles").write_text(f"{CONFIG}\n")

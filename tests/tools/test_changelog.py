@@ -7,7 +7,8 @@ import subprocess
 import pytest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
-RELEASES = {"0.1.0": "2aa78ee", "0.2.0": "661975b", "0.3.0": "de06dacc", "0.4.0": "fde1d31b", "0.5.0": "9703e153"}
+RELEASES = {"0.1.0": "2aa78ee", "0.2.0": "661975b", "0.3.0": "de06dacc", "0.4.0": "fde1d31b", "0.5.0": "9703e153",
+            "1.0.0": "9742d606"}
 # Faults after which users must act, each with words of its entry and the commit that has fixed it.
 FIXES = {"password hashes": "fc849b55", "Down sections": "e947c2cd"}
 

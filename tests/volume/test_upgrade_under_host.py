@@ -118,4 +118,5 @@ def test_the_newer_files_of_that_release_are_set_aside(tmp_path):
         put_back(cluster, tmp_path / "copy")
         host.command[program] = BINARY
         [aside] = directories_set_aside(host.start())
-        assert (aside / number).read_text() == "newer\n"
+        # A host of 0.5 does not note the names of its files.
+        assert [path.read_text() for path in (aside / "file", aside / number) if path.exists()] == ["newer\n"]
