@@ -5,6 +5,7 @@
 #include <functional>
 #include <string_view>
 
+#include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/connection/authorizer.hpp"
 #include "engines/sqlite/diff/scratch_database.hpp"
@@ -84,6 +85,18 @@ ImageSchema::Counters ImageSchema::read_counters(const DatabaseImage& image) con
     return true;
   });
   return counters;
+}
+
+ColumnNames ImageSchema::all_columns(const std::string& name) {
+  ColumnNames names;
+  for (auto all = pragma(parsed_, "table_xinfo", name); all.executeStep();)
+    names.insert(all.getColumn("name").getString());
+  return names;
+}
+
+bool ImageSchema::has_virtual_table() const {
+  return std::ranges::any_of(tables_,
+                             [](const auto& each) { return each.second.object.root == 0; });
 }
 
 const RowLayout& ImageSchema::layout(const std::string& name) {

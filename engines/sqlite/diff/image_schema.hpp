@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -14,6 +15,8 @@
 #include "engines/sqlite/undo/foreign_key.hpp"
 
 namespace quorate::diff {
+
+using ColumnNames = std::set<std::string, TableNameOrder>;
 
 class ImageSchema {
  public:
@@ -47,6 +50,9 @@ class ImageSchema {
   const Table* find(const std::string& name) const;
   // A missing or virtual table has no columns.
   const RowLayout& layout(const std::string& name);
+  // Unlike the layout, it has the generated columns. The table must not be virtual.
+  ColumnNames all_columns(const std::string& name);
+  bool has_virtual_table() const;
   std::vector<ForeignKey> foreign_keys() { return list_foreign_keys(parsed_); }
   // The image must have this schema.
   Counters read_counters(const DatabaseImage& image) const;

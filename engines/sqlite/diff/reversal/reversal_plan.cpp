@@ -113,7 +113,9 @@ void name_stale_indexes(const ImageSchema& schema, const ReversedTable& table, R
 ReversalPlan plan_reversal(const StateComparison& comparison, bool fires_triggers) {
   for (const std::string& name : comparison.choice().tables) check_reversible(comparison, name);
   ImageSchema& schema = comparison.later_schema();
-  ReversalPlan plan{.foreign_keys = schema.foreign_keys(), .fires_triggers = fires_triggers};
+  ReversalPlan plan{.foreign_keys = schema.foreign_keys(),
+                    .fires_triggers = fires_triggers,
+                    .has_virtual_table = schema.has_virtual_table()};
   for (const TableDifference& difference : comparison.tables()) {
     ReversedTable table{.difference = &difference,
                         .definition = schema.find(difference.name)->object.sql};

@@ -13,6 +13,7 @@ struct ReversalPlan {
   std::vector<ReversedTable> tables = {};
   std::vector<ForeignKey> foreign_keys = {};
   bool fires_triggers = false;
+  bool has_virtual_table = false;
   std::vector<std::string> notes = {};
 };
 

@@ -48,6 +48,7 @@ void write_reversal_script(const ReversalPlan& plan, const ScriptSink& write) {
   write(
       "-- Reverses all of the rows below, or changes nothing and names the cause.\n"
       "PRAGMA foreign_keys = ON;\n");
+  if (plan.has_virtual_table) write(kTrustSchema);
   write(kTakeWriteLock);
   std::vector<ReversalStage> stages;
   for (std::size_t table = 0; table < plan.tables.size(); ++table) {

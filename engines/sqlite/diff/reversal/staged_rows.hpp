@@ -28,6 +28,10 @@ inline constexpr std::string_view kTakeWriteLock =
     "PRAGMA busy_timeout = 0;\n"
     "RELEASE locked; PRAGMA busy_timeout = 30000;\n";
 
+// For a database with a virtual table. The sqlite3 shell distrusts schemas, and before 3.44 it then
+// lets no trigger write to a full-text table or an R-tree, not even a temporary trigger.
+inline constexpr std::string_view kTrustSchema = "PRAGMA trusted_schema = ON;\n";
+
 // Returns a step of a trigger that ends the transaction if the condition holds.
 std::string rollback_if(const std::string& condition, const std::string& cause);
 

@@ -94,10 +94,18 @@ Definition::Definition(std::string kind, std::string name, std::string sql)
   const std::string rest(statement->substr(lexer.offset() - first.text.size()));
   creation_ = words + "IF NOT EXISTS " + rest + ";\n";
   const std::string written = words + rest;
-  for (const std::string& spelling :
-       {written, survives_unix_line_ends(written) ? with_unix_line_ends(written) : written}) {
-    if (std::ranges::count(spellings_, spelling) == 0) spellings_.push_back(spelling);
-  }
+  add_spelling(written);
+  if (survives_unix_line_ends(written)) add_spelling(with_unix_line_ends(written));
+}
+
+Definition Definition::respelled(std::string sql) const {
+  Definition other(kind_, name_, std::move(sql));
+  for (const std::string& spelling : spellings_) other.add_spelling(spelling);
+  return other;
+}
+
+void Definition::add_spelling(const std::string& spelling) {
+  if (std::ranges::count(spellings_, spelling) == 0) spellings_.push_back(spelling);
 }
 
 std::string Definition::title() const {

@@ -13,6 +13,9 @@ class Definition {
   // The kind is such as "index". The SQL is what the schema stores.
   Definition(std::string kind, std::string name, std::string sql);
 
+  // Returns one that is created by other SQL of the same meaning. It exists in either form.
+  Definition respelled(std::string sql) const;
+
   const std::string& kind() const { return kind_; }
   const std::string& name() const { return name_; }
   // Such as: the index "by_day"
@@ -28,6 +31,8 @@ class Definition {
   std::string exists(StoredEncoding encoding) const;
 
  private:
+  void add_spelling(const std::string& spelling);
+
   std::string kind_;
   std::string name_;
   std::string creation_;

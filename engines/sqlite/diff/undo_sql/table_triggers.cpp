@@ -7,6 +7,7 @@
 
 #include "core/sql/sql_lexer.hpp"
 #include "core/util/quoting.hpp"
+#include "engines/sqlite/diff/undo_sql/quoted_strings.hpp"
 
 namespace quorate::diff {
 namespace {
@@ -58,10 +59,9 @@ bool has_replace_into(std::string_view sql) {
 }
 
 // Returns the trigger with only the steps that keep a virtual table, or an empty text.
-std::string interim_form(const std::string& sql, const TriggerText& trigger,
-                         const Upkeeps& upkeeps) {
+std::string interim_form(const std::string& sql, const TriggerText& trigger, const Upkeeps& upkeeps,
+                         const ImageSchema& schema) {
   std::string steps;
-  std::size_t count = 0;
   for (const TriggerText::Step& step : trigger.steps) {
     const auto found = upkeeps.find(step.table);
     if (found == upkeeps.end()) continue;
@@ -69,11 +69,12 @@ std::string interim_form(const std::string& sql, const TriggerText& trigger,
         (found->second != VirtualTable::Upkeep::update_triggers ||
          trigger.event != TriggerText::Event::update))
       continue;
-    steps += step.sql;
-    ++count;
+    steps += requote_trigger_step(step.sql, schema.find(found->first)->object.sql);
   }
-  if (count == 0) return "";
-  return count == trigger.steps.size() ? sql : std::string(trigger.head) + steps + " END";
+  if (steps.empty()) return "";
+  std::size_t end = trigger.head.size();
+  for (const TriggerText::Step& step : trigger.steps) end += step.sql.size();
+  return requote_trigger_head(trigger.head) + steps + sql.substr(end);
 }
 
 }  // namespace
@@ -105,7 +106,8 @@ TableTriggers plan_triggers(const StateComparison& comparison, const ReversedTab
     // A foreign key may update the rows that are about to be deleted.
     const bool fires = table.fires(trigger.event) || (trigger.event == TriggerText::Event::update &&
                                                       table.fires(TriggerText::Event::remove));
-    const std::string interim = is_present ? interim_form(object.sql, trigger, upkeeps) : "";
+    const std::string interim =
+        is_present ? interim_form(object.sql, trigger, upkeeps, comparison.earlier_schema()) : "";
     if (fires && !interim.empty()) {
       triggers.interim.emplace_back(id.first, id.second, interim);
       if (!trigger.is_after || has_replace_into(interim))

@@ -12,6 +12,7 @@
 #include "engines/sqlite/diff/reversal/exact_literal.hpp"
 #include "engines/sqlite/diff/undo_sql/absent_parents.hpp"
 #include "engines/sqlite/diff/undo_sql/derived_values.hpp"
+#include "engines/sqlite/diff/undo_sql/quoted_strings.hpp"
 
 namespace quorate::diff {
 namespace {
@@ -176,6 +177,11 @@ class UndoPlanner {
     if (!definition.is_printable() && id.first == "table")
       refuse_reversal(name, std::string(kUnprintable));
     if (!definition.is_printable()) return leave(definition, kUnprintable);
+    if (table != nullptr && table->object.root != 0 &&
+        (id.first == "table" || id.first == "index")) {
+      const auto requote = id.first == "table" ? requote_table : requote_index;
+      definition = definition.respelled(requote(object.sql, earlier_.all_columns(name)));
+    }
     // A unique index of a table that has stayed may not fit the mistaken rows.
     const bool is_early = id.first == "table" || id.first == "view" ||
                           (id.first == "index" && later_.find(name) == nullptr);

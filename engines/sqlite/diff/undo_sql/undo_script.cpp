@@ -32,6 +32,9 @@ class UndoScript {
 
   void write() {
     write_("-- Puts back all that is below, or changes nothing and names the cause.\n");
+    const StateComparison& states = plan_.comparison;
+    if (states.earlier_schema().has_virtual_table() || states.later_schema().has_virtual_table())
+      write_(kTrustSchema);
     write_(kTakeWriteLock);
     write_(kCreateProgress);
     write_(
