@@ -91,6 +91,13 @@ void FuseSession::serve() {
     fuse_loop_cfg_destroy(threads);
     has_ended_ = true;
   }).detach();
+  file_system_ = device_at(directory_).value_or(0);
+}
+
+bool FuseSession::has_ended() const {
+  const dev_t own = file_system_;
+  if (own != 0 && device_at(directory_).value_or(own) != own) is_displaced_ = true;
+  return has_ended_ || is_displaced_;
 }
 
 int FuseSession::device() const {
@@ -99,7 +106,7 @@ int FuseSession::device() const {
 
 // libfuse would close the device, while threads still use its descriptor.
 void FuseSession::unmount() {
-  if (!directory_.empty() && !has_ended() && kernel_mount_id(directory_) == kernel_id_)
+  if (!directory_.empty() && !has_ended_ && kernel_mount_id(directory_) == kernel_id_)
     detach_mount(directory_);
 }
 

@@ -4,6 +4,8 @@
 // Threads: one at a time; any may call has_ended().
 #pragma once
 
+#include <sys/types.h>
+
 #include <atomic>
 #include <filesystem>
 #include <string>
@@ -38,8 +40,10 @@ class FuseSession {
   const std::filesystem::path& directory() const { return directory_; }
   // The descriptor of /dev/fuse, or -1 until it is mounted.
   int device() const;
-  // Whether somebody else has unmounted it.
-  bool has_ended() const { return has_ended_; }
+  // Whether its directory's path has stopped leading to it: it was unmounted, even lazily, another
+  // file system covers it, or a parent was moved. Open files may still work, but new ones go
+  // elsewhere. Once it is true, it stays so.
+  bool has_ended() const;
   // Does nothing if another file system covers or has replaced it. Files that are still open fail
   // once the process has ended.
   void unmount();
@@ -48,7 +52,10 @@ class FuseSession {
   fuse_session* session_ = nullptr;
   std::filesystem::path directory_;
   int kernel_id_ = 0;
+  // 0 until it is served.
+  std::atomic<dev_t> file_system_ = 0;
   std::atomic<bool> has_ended_ = false;
+  mutable std::atomic<bool> is_displaced_ = false;
 };
 
 }  // namespace quorate::fuse

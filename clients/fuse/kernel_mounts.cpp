@@ -1,6 +1,10 @@
 #include "clients/fuse/kernel_mounts.hpp"
 
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
+
 #include <array>
+#include <cerrno>
 #include <charconv>
 #include <cstring>
 #include <fstream>
@@ -27,6 +31,14 @@ int kernel_mount_id(const std::filesystem::path& path) {
   if (const std::size_t at = text.find(kField); at != std::string_view::npos)
     std::from_chars(text.begin() + at + kField.size(), text.end(), id);
   return id;
+}
+
+std::optional<dev_t> device_at(const std::filesystem::path& path) {
+  struct statx status = {};
+  if (::statx(AT_FDCWD, path.c_str(), AT_STATX_DONT_SYNC, 0, &status) == 0)
+    return makedev(status.stx_dev_major, status.stx_dev_minor);
+  if (errno == ENOENT || errno == ENOTDIR) return 0;
+  return std::nullopt;
 }
 
 bool is_quorate_mount(const std::filesystem::path& path) {

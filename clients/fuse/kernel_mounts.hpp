@@ -4,7 +4,10 @@
 // Threads: any.
 #pragma once
 
+#include <sys/types.h>
+
 #include <filesystem>
+#include <optional>
 
 namespace quorate::fuse {
 
@@ -12,7 +15,11 @@ namespace quorate::fuse {
 // allocate, so it is safe after fork().
 int kernel_mount_id(const std::filesystem::path& path);
 
-// Returns whether that mount was made by `quorate mount` or `quorate run`.
+// Returns the device number of the file system that the path leads to, 0 if it leads nowhere, or
+// nullopt if that is unknown. Unlike a mount's id, it stays taken while any bind mount exists.
+std::optional<dev_t> device_at(const std::filesystem::path& path);
+
+// Returns whether the topmost mount was made by `quorate mount` or `quorate run`.
 bool is_quorate_mount(const std::filesystem::path& path);
 
 }  // namespace quorate::fuse

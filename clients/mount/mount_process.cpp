@@ -176,7 +176,11 @@ class MountProcess {
       if (code->has_value()) return **code;
       if (has_ended_database_ && options_.mode == MountMode::exclusive)
         return report_failure("The mount stops, because it has lost one of its databases.");
-      if (fuse_.has_ended()) return command_.is_started() ? EXIT_FAILURE : EXIT_SUCCESS;
+      if (fuse_.has_ended()) {
+        if (!command_.is_started()) return EXIT_SUCCESS;
+        return report_failure(options_.directory.string() +
+                              " was unmounted, covered or moved, so the command is killed.");
+      }
       if (signals_.is_stop_requested()) return EXIT_SUCCESS;
     }
   }

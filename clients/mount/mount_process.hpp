@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "clients/cpp/api_client.hpp"
 #include "clients/mount/mount_context.hpp"
 
 namespace quorate::mount {

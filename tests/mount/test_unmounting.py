@@ -1,4 +1,4 @@
-"""Neither a mount nor its systemd unit unmounts another file system."""
+"""A mount ends with its directory. Neither it nor its systemd unit unmounts another file system."""
 
 import os
 import pathlib
@@ -58,7 +58,7 @@ def test_a_mount_replaces_a_dead_one_and_leaves_a_disk_that_covers_it(mount, dir
     stop_unit(directory)
     assert mounted_on(directory) == ["fuse.quorate"]
     put_on(directory, "tmpfs")
-    assert host.stop() == 0
+    assert host.wait_ended() == 0
     stop_unit(directory)
     assert mounted_on(directory) == ["fuse.quorate", "tmpfs"]
 
@@ -67,3 +67,10 @@ def test_a_mount_leaves_the_dead_mount_of_another_program(mount, directory):
     put_on(directory, "fuse.sshfs")
     assert mount(waits=False).process.wait(PATIENCE_S) == 1
     assert mounted_on(directory) == ["fuse.sshfs"]
+
+
+def test_a_lazy_unmount_kills_the_command(mount, directory):
+    host = mount("--", "sh", "-c", f"cd {directory}; echo entered; exec sleep 1000")
+    host.wait_log("entered")
+    subprocess.run(["umount", "-l", directory], check=True, timeout=PATIENCE_S)
+    assert host.wait_ended() == 1 and "so the command is killed" in host.log()

@@ -37,6 +37,8 @@ class HostedApplication {
   virtual Result<std::optional<int>> poll() = 0;
   // Called on any thread after each commit, so that held responses need not poll their gate.
   virtual void note_commit() {}
+  // Called on any thread. Whether new files miss the volume. If so, poll() ends the command.
+  virtual bool is_unmounted() const { return false; }
   // Whether the command keeps failing, so that another host should try. It does not run then.
   virtual bool gives_up() const { return false; }
   // Asks the command to end.

@@ -145,7 +145,8 @@ Result<std::optional<int>> LocalApplication::poll() {
     return std::nullopt;
   }
   if (!mount_.has_ended()) return workload_->poll();
-  spdlog::error("{} was unmounted, so the command is killed.", options_.directory.string());
+  spdlog::error("{} was unmounted, covered or moved, so the command is killed.",
+                options_.directory.string());
   return EXIT_FAILURE;
 }
 

@@ -39,6 +39,7 @@ class LocalApplication final : public HostedApplication {
       EXCLUDES(relay_mutex_);
   Result<std::optional<int>> poll() override;
   void note_commit() override EXCLUDES(relay_mutex_);
+  bool is_unmounted() const override { return mount_.has_ended(); }
   bool gives_up() const override { return workload_ != nullptr && workload_->gives_up(); }
   void terminate() override;
   std::chrono::milliseconds stop_timeout() const override {

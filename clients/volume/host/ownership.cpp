@@ -26,7 +26,8 @@ Ownership::Ownership(HostParts host, std::unique_ptr<VolumeTree> tree)
       shipper_(create_shipper(*tree_, host.link,
                               {.mount = host.lease.owner().mount,
                                .on_failure = std::bind_front(&Ownership::note_failure, this),
-                               .on_commit = [this] { host_.application.note_commit(); }})) {}
+                               .on_commit = [this] { host_.application.note_commit(); },
+                               .before_commit = [this] { hold_if_unmounted(); }})) {}
 
 Result<OwnershipEnd> Ownership::run() {
   Result<OwnershipEnd> end = serve();
@@ -98,6 +99,7 @@ Result<void> Ownership::flush() {
   HostedApplication& application = host_.application;
   const auto deadline = [] { return fuse::Clock::now() + kMaxFlushTime; };
   application.kill();
+  is_killed_ = true;
   if (!obeys(VolumeRule::ship_before_release)) return {};
   if (auto gone = wait_until(deadline(), [&] { return application.is_gone(); }); !gone) return gone;
   // One file's failure must not keep the others from being committed.
@@ -120,7 +122,17 @@ Result<void> Ownership::flush() {
 void Ownership::abandon() {
   permit_.revoke();
   host_.application.kill();
+  is_killed_ = true;
   shipper_->release();
+}
+
+// The commit may refer to a file that has missed the volume, so the application must not see it
+// succeed, and no response may pass.
+void Ownership::hold_if_unmounted() {
+  if (!host_.application.is_unmounted()) return;
+  permit_.revoke();
+  poll_until(fuse::Clock::now() + kMaxFlushTime, kTransitionPause,
+             [this] { return is_killed_.load(); });
 }
 
 Result<void> Ownership::tend() {

@@ -40,6 +40,7 @@ class Ownership {
   Result<OwnershipEnd> supervise();
   Result<void> flush();
   void abandon();
+  void hold_if_unmounted();
 
   // All three keep the permit current, and fail as soon as the shipper does.
   Result<void> tend();
@@ -54,6 +55,7 @@ class Ownership {
   RunPermit permit_;
   // Set while a stop is requested and the permit has lapsed.
   std::optional<SteadyTime> give_up_at_;
+  std::atomic<bool> is_killed_ = false;
   mutable Mutex mutex_;
   std::optional<ShippingFailure> failure_ GUARDED_BY(mutex_);
   const std::unique_ptr<VolumeTree> tree_;

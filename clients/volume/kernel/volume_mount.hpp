@@ -4,7 +4,7 @@
 // calls fail, and killed processes can end. The dead mount stays on the directory, and refuses even
 // root. So no application can continue in the directory beneath it, where nothing is replicated.
 //
-// Threads: one at a time.
+// Threads: one at a time; any may call has_ended().
 #pragma once
 
 #include <filesystem>
@@ -26,7 +26,7 @@ class VolumeMount {
                      PassedFiles::IsFenced is_fenced);
   // The descriptor of /dev/fuse. While any process has a copy, held calls stay held.
   int device() const { return session_.device(); }
-  // Whether somebody else has unmounted it.
+  // See FuseSession::has_ended().
   bool has_ended() const { return session_.has_ended(); }
   // Has the kernel ask for the file's size and times at their next use. Does not wait.
   void expire_status(InodeId inode) const;

@@ -223,6 +223,7 @@ class BatchShipper final : public Shipper, private TreeUplink {
       wake_threads();
     }
     progress_.notify_all();
+    if (options_.before_commit) options_.before_commit();
     return channel_.commit(std::move(step));
   }
 

@@ -28,6 +28,8 @@ struct ShipperOptions {
   std::function<void(const ShippingFailure&)> on_failure = {};
   // Called likewise after each commit.
   std::function<void()> on_commit = {};
+  // Called once a commit has its changes, and before it is sent. It may hold the commit up.
+  std::function<void()> before_commit = {};
 };
 
 class Shipper {
