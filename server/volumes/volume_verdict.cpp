@@ -65,7 +65,7 @@ Judgement judge_running_owner(const MountReport& owner) {
                       "Its application is still starting on " + owner.host + ".", owner);
   if (owner.application.state == ApplicationReport::State::unhealthy)
     return about_host(HealthReason::application_unhealthy,
-                      "Its application fails its health checks on " + owner.host + ".", owner);
+                      "Its application is unhealthy on " + owner.host + ".", owner);
   // Without a cause, the command has ended as it should, and its host is leaving.
   if (owner.application.state == ApplicationReport::State::exited && !owner.problem.empty())
     return failure_on(owner, false);

@@ -7,7 +7,7 @@
 #include <limits>
 
 #include "clients/cpp/client_command.hpp"
-#include "clients/volume/host/cache_space.hpp"
+#include "clients/volume/host/cache_probe.hpp"
 #include "clients/volume/host/host_preparation.hpp"
 #include "clients/volume/host/host_restart.hpp"
 #include "clients/volume/host/local_application.hpp"
@@ -128,9 +128,11 @@ class HostProcess {
     return {};
   }
 
+  std::string problem() const { return join_problems({probe_->problem(), application_.problem()}); }
+
   // If no standby is ready, any may try, so that the status shows why it fails.
   bool holds_back() const {
-    return !application_.problem().empty() &&
+    return !problem().empty() &&
            has_other_ready_standby(cluster_, link_->address(), lease_.owner().mount);
   }
 
@@ -158,11 +160,11 @@ class HostProcess {
                                     .started_at = started_at,
                                     .check_host = [this] { return tend_standby(); },
                                     .holds_back = [this] { return holds_back(); }});
-    space_.emplace(cache_.path);
+    probe_.emplace(cache_.path);
     watch_.emplace(
         lease_, application_.rounds(),
         OwnerWatch::Link{.steps = link_->stuck_steps(), .stays_until = options_.stays_stuck_until},
-        [this] { return can_be_succeeded(); });
+        [this] { return can_be_succeeded(); }, [this] { return probe_->stalled_for(); });
     return opening.persist([this] { return lease_.start([this] { return describe(); }); });
   }
 
@@ -175,16 +177,16 @@ class HostProcess {
     const bool is_owner = is_owner_;
     if (!is_owner) report.mode = "standby";
     if (options_.floating_address) report.address = options_.floating_address->text();
-    report.problem = application_.problem();
+    report.problem = problem();
     report.exits = options_.exits->list();
     if (is_owner) {
-      report.application = application_.report();
+      report.application = application_.report(!probe_->problem().empty());
       // Such as a port that is taken. The host's exit code stands in for the command's.
       if (has_failed_ && workload_ != nullptr && report.application.failures == 0)
         report.application = {
             .state = ApplicationReport::State::exited, .exit_code = EXIT_FAILURE, .failures = 1};
     }
-    report.is_cache_full = space_->is_full();
+    report.is_cache_full = probe_->is_full();
     fuse::Millis lag = is_owner ? watch_->stalled_for() : standby_->lag();
     if (has_ownership_) {
       lag =
@@ -209,7 +211,7 @@ class HostProcess {
   std::optional<Standby> standby_;
   std::optional<Ownership> ownership_;
   std::optional<OwnerWatch> watch_;
-  std::optional<CacheSpace> space_;
+  std::optional<CacheProbe> probe_;
   SteadyTime mended_check_due_;
   // The latest that the follower has accepted.
   VolumeState followed_;

@@ -45,19 +45,24 @@ Result<void> inherit_access(VolumeTree& tree, const std::filesystem::path& direc
 
 }  // namespace
 
-// An application that clients cannot reach yet does not serve.
-ApplicationReport LocalApplication::report() const {
+std::string join_problems(std::initializer_list<std::string> problems) {
+  std::string line;
+  for (const std::string& each : problems) line += (line.empty() || each.empty() ? "" : " ") + each;
+  return line;
+}
+
+// An application does not serve if it cannot write, or if clients cannot reach it.
+ApplicationReport LocalApplication::report(bool has_failing_cache) const {
   using State = ApplicationReport::State;
   ApplicationReport report = workload_ != nullptr ? workload_->report() : ApplicationReport();
-  if ((report.state == State::running || report.state == State::none) && !address_problem().empty())
-    report.state = State::starting;
+  if (report.state != State::running && report.state != State::none) return report;
+  if (!address_problem().empty()) report.state = State::starting;
+  if (has_failing_cache) report.state = State::unhealthy;
   return report;
 }
 
 std::string LocalApplication::problem() const {
-  std::string own = workload_ != nullptr ? workload_->problem() : "";
-  const std::string address = address_problem();
-  return own.append(own.empty() || address.empty() ? "" : " ").append(address);
+  return join_problems({workload_ != nullptr ? workload_->problem() : "", address_problem()});
 }
 
 std::string LocalApplication::address_problem() const {

@@ -18,6 +18,9 @@
 
 namespace quorate::volume {
 
+// Puts those that are not empty into one line.
+std::string join_problems(std::initializer_list<std::string> problems);
+
 class LocalApplication final : public HostedApplication {
  public:
   // The options and the workload outlive it. That is null to mount only. Create it before any other
@@ -29,7 +32,7 @@ class LocalApplication final : public HostedApplication {
   // It gets a beat from each poll_stop_request().
   StallWatch& rounds() { return rounds_; }
   // Any thread may call these. See MountReport.
-  ApplicationReport report() const;
+  ApplicationReport report(bool has_failing_cache) const;
   std::string problem() const;
 
   bool poll_stop_request() override;

@@ -27,11 +27,12 @@ constexpr fuse::Millis kMaxReportGap{1'500};
 }  // namespace
 
 OwnerWatch::OwnerWatch(fuse::MountLease& lease, StallWatch& rounds, Link link,
-                       FindSuccessor has_successor)
+                       FindSuccessor has_successor, CacheStall cache_stall)
     : lease_(lease),
       rounds_(rounds),
       link_(link),
       has_successor_(std::move(has_successor)),
+      cache_stall_(std::move(cache_stall)),
       checker_(repeat_in_background([this](const std::stop_token&) { return check(); })) {}
 
 // Each call of the tree holds its lock for a bounded amount of work.
@@ -46,7 +47,8 @@ void OwnerWatch::follow(VolumeTree& tree) {
 
 fuse::Millis OwnerWatch::stalled_for() const {
   const fuse::Millis silence(std::max(rounds_.silence_us(), tree_watch_.silence_us()) / 1'000);
-  return silence < kMinReportedStall ? fuse::Millis(0) : silence;
+  const fuse::Millis stall = std::max(silence, cache_stall_());
+  return stall < kMinReportedStall ? fuse::Millis(0) : stall;
 }
 
 bool OwnerWatch::is_link_stuck(SteadyTime now) {
@@ -74,7 +76,7 @@ SteadyTime OwnerWatch::check() {
     if (!std::exchange(was_withheld_, withholds) && withholds) {
       spdlog::warn("This host makes no progress, so it leaves the volume to a standby. {}",
                    is_stuck ? "Its reports reach the cluster, but its commits do not."
-                            : "Its cache's disk may hang.");
+                            : "Its cache's disk may hang or fail.");
     }
   }
   return now + kOwnerCheckPause;

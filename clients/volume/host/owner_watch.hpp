@@ -1,7 +1,7 @@
 // A lease shows only that one thread runs. So this watches the host's main thread and its tree,
-// both of which wait for the cache's disk, and its commits. If one makes no progress, and a standby
-// could take over, the lease is no longer renewed. Waiting for the cluster is no stall: it holds
-// neither of the first two up, and a commit counts only if it gets no response while reports do.
+// both of which wait for the cache's disk, that disk itself, and its commits. If one makes no
+// progress, and a standby could take over, the lease is no longer renewed. Waiting for the cluster
+// is no stall: it holds up only commits, which count if they get no response while reports do.
 //
 // Threads: two of its own. The main thread calls it, but any may call stalled_for().
 #pragma once
@@ -22,6 +22,9 @@ class OwnerWatch {
   // Returns whether a standby could take over, or nullopt if it cannot tell.
   using FindSuccessor = std::function<std::optional<bool>()>;
 
+  // See CacheProbe::stalled_for().
+  using CacheStall = std::function<fuse::Millis()>;
+
   struct Link {
     StuckSteps& steps;
     // By since_boot(). A host that has just left the volume for this reason keeps it until then,
@@ -30,7 +33,9 @@ class OwnerWatch {
   };
 
   // The references outlive it. The main thread beats `rounds` in each round of every wait.
-  OwnerWatch(fuse::MountLease& lease, StallWatch& rounds, Link link, FindSuccessor has_successor);
+  OwnerWatch(
+      fuse::MountLease& lease, StallWatch& rounds, Link link, FindSuccessor has_successor,
+      CacheStall cache_stall = [] { return fuse::Millis(0); });
 
   // The tree outlives it.
   void follow(VolumeTree& tree);
@@ -47,6 +52,7 @@ class OwnerWatch {
   StallWatch& rounds_;
   const Link link_;
   const FindSuccessor has_successor_;
+  const CacheStall cache_stall_;
   StallWatch tree_watch_;
   std::atomic<bool> has_tree_ = false;
   std::atomic<fuse::Millis> stays_stuck_until_ = link_.stays_until;

@@ -1,0 +1,103 @@
+"""Real disks that hang or fail: the cache's, or another that the application uses."""
+
+import contextlib
+import os
+import signal
+import socket
+import subprocess
+import time
+
+import pytest
+from chaos.shim import ShimControl, compile_shim
+from hosted import python_command, wait_command
+from loop_disk import LoopDisk
+from volumes import PATIENCE_S, SHORT_LEASE_MS, free_ports, quorate, wait_until
+
+# Its response has the host store all. After SIGUSR1, it writes only to the WAL, and continues after errors.
+WAL_WRITER = """
+import contextlib, socket, sqlite3
+signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGUSR1])
+database = sqlite3.connect("app.db", isolation_level=None)
+database.executescript("PRAGMA journal_mode = WAL; PRAGMA wal_autocheckpoint = 0; CREATE TABLE t (n)")
+server = socket.create_server(("127.0.0.1", int(sys.argv[1])))
+print(f"running as {os.getpid()}.")
+server.accept()[0].send(b"x")
+signal.sigwait([signal.SIGUSR1])
+while True:
+    with contextlib.suppress(sqlite3.OperationalError):
+        database.execute("INSERT INTO t VALUES (1)")
+    time.sleep(0.1)
+"""
+
+
+@pytest.fixture
+def make_disk(tmp_path, ending):
+    """It names `ending`, so that the disks thaw before the hosts end."""
+    with contextlib.ExitStack() as stack:
+        yield lambda path=tmp_path / "disk": stack.enter_context(contextlib.closing(LoopDisk(path)))
+
+
+@pytest.fixture
+def start_writer(cluster, host):
+    def start(disk):
+        public, private = free_ports(cluster)
+        owner = host("--sync", "response", "--port", f"127.0.0.1:{public}:{private}", lease_ms=SHORT_LEASE_MS,
+                     command=python_command(WAL_WRITER, private), cache=disk.path / "cache")
+        command = wait_command(owner)
+        with socket.create_connection(("127.0.0.1", public), PATIENCE_S) as client:
+            assert client.recv(1) == b"x"
+        return owner, command
+    return start
+
+
+def wait_listed(cluster, *texts):
+    def is_listed():
+        listed = quorate(cluster, "volume", "list").stdout
+        return all(text in listed for text in texts)
+    assert wait_until(is_listed, PATIENCE_S, 0.3)
+
+
+@pytest.mark.parametrize("fault", [LoopDisk.freeze, LoopDisk.turn_read_only])
+def test_the_status_fails_and_a_ready_standby_takes_over(cluster, name, make_disk, start_writer, standby, fault):
+    disk = make_disk()
+    _, command = start_writer(disk)
+    fault(disk)
+    os.kill(command, signal.SIGUSR1)
+    wait_listed(cluster, f"{name} is down", f"The disk of the cache {disk.path}")
+    assert standby().wait_owner().shell("ls app.db") == "app.db\n"
+
+
+def test_the_owner_of_a_hanging_device_stays_until_a_standby_has_a_sound_disk(cluster, make_disk, host, standby):
+    """The owner's file system accepts writes, but its device completes nothing."""
+    outer = make_disk()
+    inner = make_disk(outer.path / "inner")
+    first = host(cache=inner.path / "cache", lease_ms=SHORT_LEASE_MS)
+    second = standby(cache=outer.path / "cache")
+    outer.freeze()
+    try:
+        wait_listed(cluster, f"{inner.path}/cache does not respond",
+                    f"is not ready. The disk of the cache {outer.path}")
+        wait_listed(cluster, "(owner_stalled)")
+        assert "makes no progress" not in first.log()
+        assert standby().wait_owner() and second.is_standby()
+    finally:
+        outer.thaw()
+
+
+def test_a_busy_disk_causes_no_takeover_and_passes(cluster, name, make_disk, host, standby, tmp_path):
+    """Its image is in a volume whose cache crawls. So during a large write, each request waits for seconds."""
+    shim = ShimControl(compile_shim(), tmp_path, "slow", tmp_path)
+    slow = host("--local", "*.img", volume=f"{name}-slow", **shim.environment())
+    disk = make_disk(slow.path / "disk")
+    first = host(cache=disk.path / "cache", lease_ms=SHORT_LEASE_MS)
+    second = standby()
+    shim.crawl(slow.cache)
+    with subprocess.Popen(["dd", "if=/dev/zero", f"of={disk.path}/large", "bs=1M", "count=120", "conv=fsync"]) as copy:
+        try:
+            while copy.poll() is None:
+                owner = cluster.leader().request("GET", f"/db/{name}/v1/volume").json()["owner"]
+                assert not owner.get("problem")
+                time.sleep(0.3)
+        finally:
+            shim.heal_hang()
+    assert copy.returncode == 0 and second.is_standby() and "makes no progress" not in first.log()
