@@ -9,7 +9,7 @@ import time
 
 import pytest
 from chaos.shim import ShimControl, compile_shim
-from hosted import python_command, wait_command
+from hosted import python_command, wait_command, wait_states
 from loop_disk import LoopDisk
 from volumes import PATIENCE_S, SHORT_LEASE_MS, free_ports, quorate, wait_until
 
@@ -27,6 +27,24 @@ while True:
     with contextlib.suppress(sqlite3.OperationalError):
         database.execute("INSERT INTO t VALUES (1)")
     time.sleep(0.1)
+"""
+# It locks a file of the volume. Its health check writes to another disk, and so does a thread at SIGUSR1.
+STRAYING = """
+import fcntl, http.server
+lock = open("lock", "w")
+fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+os.write(lock.fileno(), b"written")
+def stray(*_):
+    open(sys.argv[1], "w").close()
+signal.signal(signal.SIGUSR1, lambda *_: threading.Thread(target=stray).start())
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        stray()
+        self.send_response(204)
+        self.end_headers()
+server = http.server.HTTPServer(("127.0.0.1", int(sys.argv[2])), Handler)
+print(f"running as {os.getpid()}.")
+server.serve_forever()
 """
 
 
@@ -101,3 +119,38 @@ def test_a_busy_disk_causes_no_takeover_and_passes(cluster, name, make_disk, hos
         finally:
             shim.heal_hang()
     assert copy.returncode == 0 and second.is_standby() and "makes no progress" not in first.log()
+
+
+def test_an_unhealthy_command_that_cannot_be_killed_is_left_behind(cluster, make_disk, host, standby):
+    disk, port = make_disk(), free_ports(cluster)[0]
+    first = host("--health", f"http://127.0.0.1:{port}/", "--stop-timeout", "1s",
+                 command=python_command(STRAYING, disk.path / "file", port))
+    first.wait_log("The application is healthy.")
+    second = standby()
+    disk.freeze()
+    assert second.wait_owner().shell("cat lock") == "written"
+    assert "cannot be killed" in first.wait_standby().log()
+
+
+def test_a_move_does_not_wait_for_what_cannot_be_killed(cluster, name, make_disk, host, standby):
+    disk = make_disk()
+    first = host("--stop-timeout", "1s", command=python_command(STRAYING, disk.path / "file", 0))
+    command = wait_command(first)
+    second = standby()
+    disk.freeze()
+    os.kill(command, signal.SIGUSR1)
+    wait_states([command], "D")
+    quorate(cluster, "volume", "move", name)
+    assert second.wait_owner().shell("cat lock") == "written" and first.wait_standby()
+
+
+def test_a_single_host_starts_again_beside_what_cannot_be_killed(make_disk, host):
+    disk = make_disk()
+    application = python_command(STRAYING, disk.path / "file", 0)
+    owner = host("--restart", command=["sh", "-c", '"$@" & wait', "sh", *application])
+    command = wait_command(owner)
+    disk.freeze()
+    os.kill(command, signal.SIGUSR1)
+    wait_states([command], "D")
+    os.killpg(os.getpgid(command), signal.SIGKILL)
+    assert wait_command(owner, 2) != command

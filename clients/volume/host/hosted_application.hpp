@@ -14,6 +14,9 @@
 namespace quorate::volume {
 
 inline constexpr std::chrono::milliseconds kDefaultStopTimeout{30'000};
+// A killed process that outlasts this waits in the kernel, as for a disk that hangs. It runs no
+// more code, and loses the volume's files when the ownership ends.
+inline constexpr std::chrono::seconds kMaxKillTime{5};
 
 inline void warn_of_kill(std::chrono::milliseconds stop_timeout) {
   spdlog::warn("The command has not ended {:g} s after it was asked to, so it is killed.",
@@ -39,7 +42,8 @@ class HostedApplication {
   virtual void note_commit() {}
   // Called on any thread. Whether new files miss the volume. If so, poll() ends the command.
   virtual bool is_unmounted() const { return false; }
-  // Whether the command keeps failing, so that another host should try. It does not run then.
+  // Whether the command keeps failing, or cannot be killed, so that the ownership should end. It
+  // does not run then.
   virtual bool gives_up() const { return false; }
   // Asks the command to end.
   virtual void terminate() = 0;

@@ -101,7 +101,14 @@ Result<void> Ownership::flush() {
   application.kill();
   is_killed_ = true;
   if (!obeys(VolumeRule::ship_before_release)) return {};
-  if (auto gone = wait_until(deadline(), [&] { return application.is_gone(); }); !gone) return gone;
+  bool is_gone = false;
+  const auto is_gone_or_stuck = [&, stuck_at = fuse::Clock::now() + kMaxKillTime] {
+    is_gone = application.is_gone();
+    return is_gone || fuse::Clock::now() >= stuck_at;
+  };
+  if (auto waited = wait_until(deadline(), is_gone_or_stuck); !waited) return waited;
+  if (!is_gone)
+    spdlog::warn("A killed process has not ended yet. It loses access to the volume's files.");
   // One file's failure must not keep the others from being committed.
   Result<void> written;
   const auto write_back = [&] {
@@ -114,7 +121,7 @@ Result<void> Ownership::flush() {
     return sent;
   [[maybe_unused]] const Result<void> drained =
       wait_until(fuse::Clock::now() + kMaxDrainTime, [&] { return !application.has_responses(); });
-  if (written && permit_.is_valid()) application.keep_responses();
+  if (is_gone && written && permit_.is_valid()) application.keep_responses();
   return written;
 }
 

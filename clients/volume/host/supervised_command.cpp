@@ -136,6 +136,7 @@ void SupervisedCommand::report_exit(int code, bool was_expected) const {
 // The volume stays mounted meanwhile, so that its files can be mended.
 void SupervisedCommand::plan_restart(std::uint8_t exit_code) {
   process_.kill();
+  stuck_at_ = SteadyTime::clock::now() + kMaxKillTime;
   failures_.add(child::since_boot(), worked_for(), exit_code);
   health_.reset();
   kill_at_.reset();
@@ -147,10 +148,24 @@ void SupervisedCommand::plan_restart(std::uint8_t exit_code) {
       whole_seconds(failures_.pause()));
 }
 
+// They keep their locks on this mount, so only a new ownership can run the command, even on this
+// host. But during an outage, they may just be waiting for a commit.
+void SupervisedCommand::wait_for_killed() {
+  const SteadyTime now = SteadyTime::clock::now();
+  if (now < stuck_at_) return;
+  stuck_at_ = now + kMaxKillTime;
+  if (!surroundings_.can_work() || process_.is_gone()) return;
+  spdlog::warn("Leaving the volume, because the command cannot be killed. It may wait for a disk.");
+  gives_up_ = true;
+}
+
 Result<std::optional<int>> SupervisedCommand::restart_when_due() {
   if (is_asked_to_end()) return EXIT_SUCCESS;
-  if (gives_up_ || SteadyTime::clock::now() < restart_at_ || !process_.is_gone())
+  if (gives_up_ || SteadyTime::clock::now() < restart_at_) return std::nullopt;
+  if (!process_.is_gone()) {
+    wait_for_killed();
     return std::nullopt;
+  }
   if (failures_.ends_turn() && surroundings_.has_successor()) {
     spdlog::warn("Leaving the volume, so that another host tries the command.");
     gives_up_ = true;

@@ -42,6 +42,7 @@ class SupervisedCommand final : public Workload {
   std::chrono::milliseconds worked_for() const;
   void report_running();
   Result<std::optional<int>> restart_when_due();
+  void wait_for_killed();
 
   HostOptions& host_;
   const Supervision& supervision_ = host_.supervision;
@@ -57,6 +58,8 @@ class SupervisedCommand final : public Workload {
   // Each is set only while it is awaited.
   std::optional<SteadyTime> kill_at_;
   std::optional<SteadyTime> restart_at_;
+  // When the processes of the last run count as stuck.
+  SteadyTime stuck_at_;
   bool is_terminated_ = false;
   bool gives_up_ = false;
 };
