@@ -22,6 +22,14 @@ constexpr Backoff<> kAnnouncementPauses{.first = std::chrono::milliseconds(250),
 // The kernel removes an address up to a second late.
 constexpr std::chrono::seconds kAddressExpiryTime{2};
 constexpr std::chrono::seconds kHostListTime{5};
+constexpr std::chrono::seconds kNetworkLookPause{1};
+constexpr std::chrono::seconds kMaxLinkResetTime{5};
+
+Result<void> check_carrier(const LocalNetwork& network, const IpAddress& address) {
+  if (network.has_carrier) return {};
+  return fail(ErrorCode::node_unavailable, "Clients cannot reach " + address.text() + ", because " +
+                                               network.interface + " has no carrier.");
+}
 
 Result<bool> is_address_of_host(const IpAddress& address, const ClusterClient& cluster,
                                 const std::string& volume) {
@@ -63,10 +71,21 @@ Result<void> check_address_is_free(const IpAddress& address, const ClusterClient
                   ". Choose one that no machine has, outside the range of the DHCP server.");
 }
 
+void FloatingAddress::stand_by(const IpAddress& address) {
+  const SteadyTime now = SteadyTime::clock::now();
+  if (now < look_due_) return;
+  look_due_ = now + kNetworkLookPause;
+  const Result<LocalNetwork> network = find_local_network(address);
+  note(network ? check_carrier(*network, address) : fail(network));
+}
+
+// Without a carrier, it continues, since the cable may come back.
 Result<void> FloatingAddress::start(const IpAddress& address, LeaseLeft lease_left) {
   address_ = address;
   lease_left_ = std::move(lease_left);
-  if (auto followed = follow_lease(); !followed) return followed;
+  const Result<void> followed = follow_lease();
+  if (!followed && !network_) return followed;
+  note(followed);
   thread_ = repeat_in_background([this](const std::stop_token&) { return tend(); });
   return {};
 }
@@ -81,6 +100,11 @@ std::string FloatingAddress::problem() const {
   return problem_;
 }
 
+bool FloatingAddress::is_cut_off() const {
+  const MutexLock lock(mutex_);
+  return !problem_.empty() && SteadyTime::clock::now() >= failing_since_ + kMaxLinkResetTime;
+}
+
 Result<void> FloatingAddress::remove() {
   if (!network_) return {};
   if (auto removed = remove_interface_address(*network_, address_); !removed) return removed;
@@ -90,24 +114,38 @@ Result<void> FloatingAddress::remove() {
 }
 
 // Each renewal wakes all programs that watch the interfaces, so there are few.
-Result<void> FloatingAddress::follow_lease() {
+Result<void> FloatingAddress::place(std::chrono::milliseconds lease_left) {
   using std::chrono::seconds;
+  const SteadyTime now = SteadyTime::clock::now();
+  const Result<LocalNetwork> network = find_local_network(address_);
+  if (!network) return fail(network);
+  if (network_ && network_->index != network->index) {
+    if (auto removed = remove(); !removed) return removed;
+  }
+  const bool is_new = !network_ || !network->has_address;
+  if (is_new || now >= renewal_due_) {
+    const seconds lifetime = std::max(std::chrono::floor<seconds>(lease_left), seconds(1));
+    if (auto added = add_interface_address(*network, address_, lifetime); !added) return added;
+    renewal_due_ = now + std::chrono::milliseconds(lifetime) / 2;
+  }
+  if (is_new) spdlog::info("Added the address {} to {}.", address_.text(), network->interface);
+  if (is_new || !network_->has_carrier) {
+    announcement_due_ = now;
+    announcement_pause_ = {};
+  }
+  network_ = *network;
+  look_due_ = std::min(renewal_due_, now + kNetworkLookPause);
+  return {};
+}
+
+Result<void> FloatingAddress::follow_lease() {
   const std::chrono::milliseconds left = lease_left_();
   if (left.count() <= 0) return remove();
   const SteadyTime now = SteadyTime::clock::now();
-  if (!network_ || now >= renewal_due_) {
-    const Result<LocalNetwork> network = find_local_network(address_);
-    if (!network) return fail(network);
-    const seconds lifetime = std::max(std::chrono::floor<seconds>(left), seconds(1));
-    if (auto added = add_interface_address(*network, address_, lifetime); !added) return added;
-    renewal_due_ = now + std::chrono::milliseconds(lifetime) / 2;
-    if (!network->has_address) {
-      spdlog::info("Added the address {} to {}.", address_.text(), network->interface);
-      announcement_due_ = now;
-      announcement_pause_ = {};
-    }
-    network_ = *network;
+  if (!network_ || now >= look_due_) {
+    if (auto placed = place(left); !placed) return placed;
   }
+  if (auto connected = check_carrier(*network_, address_); !connected) return connected;
   if (now < announcement_due_) return {};
   announcement_pause_ = kAnnouncementPauses.after(announcement_pause_);
   announcement_due_ = now + announcement_pause_;
@@ -118,11 +156,17 @@ Result<void> FloatingAddress::follow_lease() {
 }
 
 SteadyTime FloatingAddress::tend() {
-  const Result<void> followed = follow_lease();
-  const std::string problem = followed ? "" : followed.error().message;
-  const MutexLock lock(mutex_);
-  if (std::exchange(problem_, problem) != problem && !followed) spdlog::warn("{}", problem);
+  note(follow_lease());
   return SteadyTime::clock::now() + kAddressPause;
+}
+
+void FloatingAddress::note(const Result<void>& outcome) {
+  const std::string problem = outcome ? "" : outcome.error().message;
+  MutexLock lock(mutex_);
+  if (problem_.empty()) failing_since_ = SteadyTime::clock::now();
+  const bool is_news = std::exchange(problem_, problem) != problem;
+  lock.unlock();
+  if (is_news && !outcome) spdlog::warn("{}", problem);
 }
 
 }  // namespace quorate::volume

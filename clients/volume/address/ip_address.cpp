@@ -7,15 +7,20 @@
 #include <net/if_arp.h>
 
 #include <algorithm>
+#include <climits>
 #include <cstring>
 #include <map>
 #include <memory>
 #include <vector>
 
+#include "clients/volume/address/direct_route.hpp"
 #include "core/storage/file.hpp"
 
 namespace quorate::volume {
 namespace {
+
+// RFC 4291, section 2.5.1.
+constexpr std::size_t kIpv6LanPrefixBits = 64;
 
 struct InterfaceAddress {
   std::string interface;
@@ -48,6 +53,67 @@ IpAddress ip_address_in(const sockaddr* given, int family) {
   return address;
 }
 
+// Those that are up.
+struct Interfaces {
+  // Only Ethernet and Wi-Fi, by name.
+  std::map<std::string, LocalNetwork> links;
+  std::vector<InterfaceAddress> addresses;
+};
+
+Result<Interfaces> list_interfaces(int family) {
+  ifaddrs* first = nullptr;
+  if (::getifaddrs(&first) != 0) return file_error("list", "the network interfaces");
+  const std::unique_ptr<ifaddrs, decltype(&freeifaddrs)> all(first, freeifaddrs);
+  Interfaces own;
+  for (const ifaddrs* each = first; each != nullptr; each = each->ifa_next) {
+    if (each->ifa_addr == nullptr || (each->ifa_flags & IFF_UP) == 0) continue;
+    // An alias has a label such as eth0:1.
+    const std::string name(each->ifa_name, std::strcspn(each->ifa_name, ":"));
+    if (each->ifa_addr->sa_family == AF_PACKET) {
+      const auto* const link = reinterpret_cast<const sockaddr_ll*>(each->ifa_addr);
+      if (link->sll_hatype != ARPHRD_ETHER) continue;
+      LocalNetwork& network =
+          own.links[name] = {.interface = name,
+                             .index = link->sll_ifindex,
+                             .has_carrier = (each->ifa_flags & IFF_RUNNING) != 0};
+      std::memcpy(network.hardware.data(), link->sll_addr, network.hardware.size());
+    } else if (each->ifa_addr->sa_family == family && each->ifa_netmask != nullptr) {
+      own.addresses.push_back({.interface = name,
+                               .address = ip_address_in(each->ifa_addr, family),
+                               .mask = ip_address_in(each->ifa_netmask, family)});
+    }
+  }
+  return own;
+}
+
+IpAddress mask_of_prefix(int family, std::size_t bits) {
+  IpAddress mask{.family = family};
+  for (std::size_t bit = 0; bit < bits; ++bit)
+    mask.bytes.at(bit / CHAR_BIT) |=
+        static_cast<std::uint8_t>(1U << (CHAR_BIT - 1 - bit % CHAR_BIT));
+  return mask;
+}
+
+// Returns an address of this machine, with the mask of a network that has the floating one too.
+std::optional<InterfaceAddress> choose_network(const Interfaces& own, const IpAddress& floating) {
+  const std::optional<DirectRoute> route = find_direct_route(floating);
+  std::optional<InterfaceAddress> chosen;
+  for (InterfaceAddress each : own.addresses) {
+    const auto link = own.links.find(each.interface);
+    if (link == own.links.end() || each.address == floating) continue;
+    const bool is_routed = route && route->interface_index == link->second.index;
+    // DHCPv6 gives an address without its network. A router may announce that, but need not.
+    if (each.is_single() && (is_routed || floating.family == AF_INET6))
+      each.mask =
+          mask_of_prefix(floating.family, is_routed ? route->prefix_bits : kIpv6LanPrefixBits);
+    if (!each.covers(floating)) continue;
+    if (is_routed) return each;
+    if (!chosen || (link->second.has_carrier && !own.links.at(chosen->interface).has_carrier))
+      chosen = each;
+  }
+  return chosen;
+}
+
 }  // namespace
 
 std::optional<IpAddress> IpAddress::parse(const std::string& text) {
@@ -66,33 +132,13 @@ Result<LocalNetwork> find_local_network(const IpAddress& address) {
   const auto refuse = [&address](const std::string& why) {
     return fail(ErrorCode::precondition_failed, "The address " + address.text() + " " + why);
   };
-  ifaddrs* first = nullptr;
-  if (::getifaddrs(&first) != 0) return file_error("list", "the network interfaces");
-  const std::unique_ptr<ifaddrs, decltype(&freeifaddrs)> all(first, freeifaddrs);
-  std::map<std::string, LocalNetwork> links;
-  std::vector<InterfaceAddress> own;
-  for (const ifaddrs* each = first; each != nullptr; each = each->ifa_next) {
-    if (each->ifa_addr == nullptr || (each->ifa_flags & IFF_UP) == 0) continue;
-    // An alias has a label such as eth0:1.
-    const std::string name(each->ifa_name, std::strcspn(each->ifa_name, ":"));
-    if (each->ifa_addr->sa_family == AF_PACKET) {
-      const auto* const link = reinterpret_cast<const sockaddr_ll*>(each->ifa_addr);
-      if (link->sll_hatype != ARPHRD_ETHER) continue;
-      LocalNetwork& network = links[name] = {.interface = name, .index = link->sll_ifindex};
-      std::memcpy(network.hardware.data(), link->sll_addr, network.hardware.size());
-    } else if (each->ifa_addr->sa_family == address.family && each->ifa_netmask != nullptr) {
-      own.push_back({.interface = name,
-                     .address = ip_address_in(each->ifa_addr, address.family),
-                     .mask = ip_address_in(each->ifa_netmask, address.family)});
-    }
-  }
-  const auto same = std::ranges::find(own, address, &InterfaceAddress::address);
-  if (same != own.end() && !same->is_single())
+  const Result<Interfaces> own = list_interfaces(address.family);
+  if (!own) return fail(own);
+  const auto same = std::ranges::find(own->addresses, address, &InterfaceAddress::address);
+  if (same != own->addresses.end() && !same->is_single())
     return refuse("is this machine's own. Choose one that no machine has.");
-  const auto around = std::ranges::find_if(own, [&](const InterfaceAddress& each) {
-    return !each.is_single() && each.covers(address) && links.contains(each.interface);
-  });
-  if (around == own.end()) {
+  const std::optional<InterfaceAddress> around = choose_network(*own, address);
+  if (!around) {
     return refuse(
         "is in no local network of this machine. A floating address requires one LAN for all "
         "hosts. Elsewhere, use --on-takeover.");
@@ -100,8 +146,10 @@ Result<LocalNetwork> find_local_network(const IpAddress& address) {
   if (around->has_host_bits(address, 0) ||
       (address.family == AF_INET && around->has_host_bits(address, UINT8_MAX)))
     return refuse("stands for the whole network of " + around->interface + ".");
-  LocalNetwork network = links.at(around->interface);
-  network.has_address = same != own.end();
+  LocalNetwork network = own->links.at(around->interface);
+  network.own_address = around->address;
+  network.has_address = same != own->addresses.end();
+  for (const auto& [name, link] : own->links) network.own_hardware.insert(link.hardware);
   return network;
 }
 

@@ -8,6 +8,7 @@
 #include <array>
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "core/util/error.hpp"
@@ -32,10 +33,16 @@ struct LocalNetwork {
   std::string interface;
   int index = 0;
   MacAddress hardware = {};
-  // The interface has the address now, as a floating one.
+  IpAddress own_address = {};
+  // False if its cable is pulled, or its Wi-Fi is not connected.
+  bool has_carrier = false;
+  // This machine has the address now, as a floating one.
   bool has_address = false;
+  // Of all interfaces of this machine.
+  std::set<MacAddress> own_hardware = {};
 };
 
+// Of several interfaces in that network, it chooses the one through which responses leave.
 // Error: precondition_failed, if it is in no Ethernet or Wi-Fi network of this machine, or if it
 // cannot float there.
 Result<LocalNetwork> find_local_network(const IpAddress& address);

@@ -6,9 +6,11 @@
 #include <netinet/in.h>
 #include <poll.h>
 
+#include <algorithm>
 #include <cstring>
 #include <set>
 
+#include "clients/volume/address/echo_count.hpp"
 #include "common/process/owned_descriptor.hpp"
 #include "core/storage/file.hpp"
 #include "core/util/waiting.hpp"
@@ -69,7 +71,7 @@ class NeighbourSocket {
         return std::nullopt;
       sender = message.hardware;
     }
-    return sender == network_.hardware ? std::nullopt : std::optional(sender);
+    return network_.own_hardware.contains(sender) ? std::nullopt : std::optional(sender);
   }
 
  private:
@@ -159,7 +161,8 @@ Result<std::size_t> count_holders(const LocalNetwork& network, const IpAddress& 
       return false;
     });
   }
-  return holders.size();
+  if (holders.size() <= 1 || address.family != AF_INET) return holders.size();
+  return std::max<std::size_t>(count_echo_senders(network, address, holders), 1);
 }
 
 }  // namespace quorate::volume

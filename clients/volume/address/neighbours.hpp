@@ -13,7 +13,8 @@ namespace quorate::volume {
 // Makes the neighbours send to this machine. Does not wait.
 Result<void> announce_address(const LocalNetwork& network, const IpAddress& address);
 
-// Returns how many other machines claim the address. Blocks for about half a second.
+// Returns how many other machines claim the address. Those that ignore pings may count as one.
+// Blocks for up to a second.
 Result<std::size_t> count_holders(const LocalNetwork& network, const IpAddress& address);
 
 }  // namespace quorate::volume

@@ -121,6 +121,7 @@ class HostProcess {
 
   Result<void> tend_standby() {
     forget_mended_failures();
+    application_.stand_by();
     if (auto empty = check_hides_no_files(options_.directory); !empty || workload_ == nullptr)
       return empty;
     if (auto held = workload_->stand_by(); !held) return held;

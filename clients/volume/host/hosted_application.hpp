@@ -45,6 +45,8 @@ class HostedApplication {
   // Whether the command keeps failing, or cannot be killed, so that the ownership should end. It
   // does not run then.
   virtual bool gives_up() const { return false; }
+  // Whether clients cannot reach it, and a standby is ready to do better. It may block briefly.
+  virtual bool should_move() { return false; }
   // Asks the command to end.
   virtual void terminate() = 0;
   // From then until the kill.

@@ -17,6 +17,7 @@ namespace quorate::volume {
 namespace {
 
 constexpr std::chrono::seconds kWatchdogPause{1};
+constexpr std::chrono::seconds kMoveCheckPause{1};
 constexpr std::chrono::seconds kMaxWriteBackTime{25};
 constexpr std::chrono::milliseconds kDeliveryPause{20};
 // If a commit takes longer, a failed health check may be the cluster's fault.
@@ -56,18 +57,18 @@ ApplicationReport LocalApplication::report(bool has_failing_cache) const {
   using State = ApplicationReport::State;
   ApplicationReport report = workload_ != nullptr ? workload_->report() : ApplicationReport();
   if (report.state != State::running && report.state != State::none) return report;
-  if (!address_problem().empty()) report.state = State::starting;
-  if (has_failing_cache) report.state = State::unhealthy;
+  if (!takeover_program_.problem().empty()) report.state = State::starting;
+  if (has_failing_cache || !address_.problem().empty()) report.state = State::unhealthy;
   return report;
 }
 
 std::string LocalApplication::problem() const {
-  return join_problems({workload_ != nullptr ? workload_->problem() : "", address_problem()});
+  return join_problems({workload_ != nullptr ? workload_->problem() : "", address_.problem(),
+                        takeover_program_.problem()});
 }
 
-std::string LocalApplication::address_problem() const {
-  const std::string problem = address_.problem();
-  return problem.empty() ? takeover_program_.problem() : problem;
+void LocalApplication::stand_by() {
+  if (options_.floating_address) address_.stand_by(*options_.floating_address);
 }
 
 bool LocalApplication::poll_stop_request() {
@@ -158,6 +159,14 @@ Result<std::optional<int>> LocalApplication::poll() {
 void LocalApplication::note_commit() {
   const MutexLock lock(relay_mutex_);
   if (relay_ != nullptr) relay_->wake();
+}
+
+// A command that has been asked to stop must not get a second signal.
+bool LocalApplication::should_move() {
+  if (!address_.is_cut_off() || fuse::Clock::now() < successor_check_due_ || poll_stop_request())
+    return false;
+  successor_check_due_ = fuse::Clock::now() + kMoveCheckPause;
+  return has_successor_();
 }
 
 void LocalApplication::terminate() {

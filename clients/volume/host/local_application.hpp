@@ -34,6 +34,8 @@ class LocalApplication final : public HostedApplication {
   // Any thread may call these. See MountReport.
   ApplicationReport report(bool has_failing_cache) const;
   std::string problem() const;
+  // Called in each round of a standby.
+  void stand_by();
 
   bool poll_stop_request() override;
   void announce(const std::string& status) override;
@@ -44,6 +46,7 @@ class LocalApplication final : public HostedApplication {
   void note_commit() override EXCLUDES(relay_mutex_);
   bool is_unmounted() const override { return mount_.has_ended(); }
   bool gives_up() const override { return workload_ != nullptr && workload_->gives_up(); }
+  bool should_move() override;
   void terminate() override;
   std::chrono::milliseconds stop_timeout() const override {
     return workload_ != nullptr ? workload_->stop_timeout() : kDefaultStopTimeout;
@@ -68,8 +71,6 @@ class LocalApplication final : public HostedApplication {
   void prepare_restart() const { ::setrlimit(RLIMIT_NOFILE, &open_files_); }
 
  private:
-  std::string address_problem() const;
-
   const HostOptions& options_;
   Workload* const workload_;
   const std::function<bool()> has_successor_;
@@ -86,6 +87,7 @@ class LocalApplication final : public HostedApplication {
   std::unique_ptr<ResponseRelay> relay_ GUARDED_BY(relay_mutex_);
   std::string status_ = "Starting.";
   SteadyTime next_report_;
+  SteadyTime successor_check_due_;
   StallWatch rounds_;
   bool is_mounted_ = false;
   bool is_terminated_ = false;

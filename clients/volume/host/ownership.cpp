@@ -83,8 +83,10 @@ Result<OwnershipEnd> Ownership::supervise() {
       host_.application.announce(was_valid ? "Continuing. This host still owns the volume."
                                            : "Frozen until the lease is renewed.");
     }
-    if (!kill_at && shipper_->state().is_move_requested) {
-      host_.application.announce("Leaving the volume, for a move or a restore.");
+    const bool is_asked = shipper_->state().is_move_requested;
+    if (!kill_at && (is_asked || host_.application.should_move())) {
+      host_.application.announce(is_asked ? "Leaving the volume, for a move or a restore."
+                                          : "Leaving the volume, since clients cannot reach it.");
       host_.application.terminate();
       kill_at = fuse::Clock::now() + host_.application.stop_timeout();
     } else if (kill_at && fuse::Clock::now() >= *kill_at) {
