@@ -229,3 +229,15 @@ def test_the_log_warns_that_clients_come_from_loopback(cluster, host, address, f
     public, private = free_ports(cluster)
     owner = host("--port", f"{address}{public}:{private}", *flags)
     assert (f"Every client of port {public} reaches the application from loopback" in owner.log()) == warns
+
+
+def test_the_log_and_the_status_name_the_limit_of_connections(cluster, host, ports):
+    owner = host(*ports.flags(), prefix=["prlimit", "--nofile=200:200"])
+    pairs = [ports.connect() for _ in range(50)]
+    warning = "The relay is at its limit of 50 connections"
+    owner.wait_log(warning)
+    owner.wait_for(lambda: warning in quorate(cluster, "status", check=False).stdout)
+    for end in pairs[0]:
+        end.close()
+    owner.wait_for(lambda: warning not in quorate(cluster, "status", check=False).stdout)
+    assert owner.log().count(warning) == 1

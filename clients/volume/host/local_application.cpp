@@ -64,7 +64,7 @@ ApplicationReport LocalApplication::report(bool has_failing_cache) const {
 
 std::string LocalApplication::problem() const {
   return join_problems({workload_ != nullptr ? workload_->problem() : "", address_.problem(),
-                        takeover_program_.problem()});
+                        takeover_program_.problem(), is_relay_full_ ? describe_full_relay() : ""});
 }
 
 void LocalApplication::stand_by() {
@@ -142,7 +142,20 @@ Result<void> LocalApplication::start(VolumeTree& tree, Shipper& shipper, Respons
                            .open_files = open_files_});
 }
 
+void LocalApplication::watch_relay() {
+  MutexLock lock(relay_mutex_);
+  const bool is_full = relay_ != nullptr && relay_->is_full();
+  lock.unlock();
+  if (is_relay_full_.exchange(is_full) == is_full) return;
+  if (is_full) {
+    spdlog::warn("{}", describe_full_relay());
+  } else {
+    spdlog::info("The relay has room for new connections again.");
+  }
+}
+
 Result<std::optional<int>> LocalApplication::poll() {
+  watch_relay();
   if (mappings_) {
     if (auto tended = mappings_->tend(); !tended) return fail(tended);
   }

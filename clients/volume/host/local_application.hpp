@@ -42,7 +42,7 @@ class LocalApplication final : public HostedApplication {
   Result<void> start(VolumeTree& tree, Shipper& shipper, ResponseGate gate,
                      std::function<std::chrono::milliseconds()> time_left) override
       EXCLUDES(relay_mutex_);
-  Result<std::optional<int>> poll() override;
+  Result<std::optional<int>> poll() override EXCLUDES(relay_mutex_);
   void note_commit() override EXCLUDES(relay_mutex_);
   bool is_unmounted() const override { return mount_.has_ended(); }
   bool gives_up() const override { return workload_ != nullptr && workload_->gives_up(); }
@@ -71,6 +71,8 @@ class LocalApplication final : public HostedApplication {
   void prepare_restart() const { ::setrlimit(RLIMIT_NOFILE, &open_files_); }
 
  private:
+  void watch_relay() EXCLUDES(relay_mutex_);
+
   const HostOptions& options_;
   Workload* const workload_;
   const std::function<bool()> has_successor_;
@@ -85,6 +87,8 @@ class LocalApplication final : public HostedApplication {
   TakeoverProgram takeover_program_;
   Mutex relay_mutex_;
   std::unique_ptr<ResponseRelay> relay_ GUARDED_BY(relay_mutex_);
+  // Reports must not wait for that mutex.
+  std::atomic<bool> is_relay_full_ = false;
   std::string status_ = "Starting.";
   SteadyTime next_report_;
   SteadyTime successor_check_due_;

@@ -24,6 +24,8 @@ constexpr std::uint64_t kWakeKey = 1;
 constexpr std::chrono::milliseconds kRelayRetryPause{20};
 // A request that takes longer, such as a long poll, is not worth delaying a commit for.
 constexpr std::chrono::milliseconds kMaxExpectedResponseTime{100};
+// A relay at its limit has room for a moment whenever a client leaves.
+constexpr std::chrono::seconds kFullRelayMemory{3};
 
 // Each takes two descriptors, and half of all are left for the cache and the cluster.
 std::size_t max_relayed_connections() {
@@ -57,6 +59,7 @@ class EpollRelay final : public ResponseRelay {
   }
 
   bool has_responses() const override { return responding_ != 0; }
+  bool is_full() const override { return SteadyTime::clock::now() < full_until_.load(); }
   void wake() const override { ::eventfd_write(wake_.get(), 1); }
 
  private:
@@ -105,7 +108,11 @@ class EpollRelay final : public ResponseRelay {
     while (connections_.size() < max_connections_) {
       OwnedDescriptor client = accept_client(listeners_[port]);
       if (!client.is_open() && errno == EAGAIN) return;
-      if (!client.is_open()) break;
+      if (!client.is_open() && (errno == EMFILE || errno == ENFILE)) break;
+      if (!client.is_open()) {
+        has_backlog_ = true;
+        return;
+      }
       const auto header = options_.has_proxy_protocol ? proxy_header(client) : std::string();
       if (!header) continue;
       const RelayedConnection::Options options{.poller = poller_.get(),
@@ -117,6 +124,7 @@ class EpollRelay final : public ResponseRelay {
       active_.insert(options.key);
     }
     has_backlog_ = true;
+    full_until_ = SteadyTime::clock::now() + kFullRelayMemory;
   }
 
   void advance(std::uint64_t key) {
@@ -145,6 +153,7 @@ class EpollRelay final : public ResponseRelay {
   const OwnedDescriptor poller_{::epoll_create1(EPOLL_CLOEXEC)};
   const OwnedDescriptor wake_{::eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
   std::atomic<std::size_t> responding_ = 0;
+  std::atomic<SteadyTime> full_until_{};
 
   // Only the thread uses these.
   std::vector<OwnedDescriptor> listeners_;
@@ -161,6 +170,13 @@ class EpollRelay final : public ResponseRelay {
 };
 
 }  // namespace
+
+std::string describe_full_relay() {
+  const std::size_t limit = max_relayed_connections();
+  return "The relay is at its limit of " + std::to_string(limit) +
+         " connections, so further clients wait. Have the application close idle ones" +
+         (limit < kMaxRelayedConnections ? ", or raise the hard limit of open files." : ".");
+}
 
 Result<std::unique_ptr<ResponseRelay>> start_relay(const RelayOptions& options, ResponseGate gate) {
   auto relay = std::make_unique<EpollRelay>(options, gate);

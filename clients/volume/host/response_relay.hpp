@@ -27,7 +27,12 @@ class ResponseRelay {
   virtual void wake() const = 0;
   // Whether any client has yet to get the end of its stream.
   virtual bool has_responses() const = 0;
+  // Whether it has had no room for another connection in the last few seconds.
+  virtual bool is_full() const = 0;
 };
+
+// Tells the user about a relay that is full.
+std::string describe_full_relay();
 
 // Listens at once. Error: io_error.
 Result<std::unique_ptr<ResponseRelay>> start_relay(const RelayOptions& options, ResponseGate gate);
