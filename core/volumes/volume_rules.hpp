@@ -84,6 +84,14 @@ enum class VolumeRule : std::uint8_t {
   mirror_before_ticket,
   // and before any later change.
   mirror_before_change,
+  // So is a new header that has no commit yet.
+  mirror_wal_header,
+  // So is a commit that was never published, once another handle opens the WAL,
+  mirror_tail_at_open,
+  // and once the last one that bypasses FUSE is released.
+  mirror_tail_at_release,
+  // An index counts only if it has the WAL's salts, and the WAL has its frames.
+  check_wal_index,
   // The new commits of several become visible together.
   publish_wals_together,
   // The end of commits with blank checksums is recorded.

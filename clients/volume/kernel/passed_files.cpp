@@ -31,16 +31,11 @@ std::string why_not_passed(int error) {
 
 }  // namespace
 
-std::shared_ptr<PassedFiles::Passed> PassedFiles::find(InodeId inode) {
+std::shared_ptr<const BackingFile> PassedFiles::backing_of(InodeId inode) {
   if (!is_wanted()) return nullptr;
   const MutexLock lock(mutex_);
   const auto found = files_.find(inode);
-  return found == files_.end() ? nullptr : found->second;
-}
-
-std::shared_ptr<const BackingFile> PassedFiles::backing_of(InodeId inode) {
-  const std::shared_ptr<Passed> file = find(inode);
-  return file ? file->backing : nullptr;
+  return found == files_.end() ? nullptr : found->second.backing;
 }
 
 format::WalReader PassedFiles::reader_of(InodeId inode) {
@@ -76,53 +71,48 @@ FileRoute PassedFiles::open(FileHandle& handle, std::uint32_t thread) {
   if (!is_wanted()) return {};
   const FileName name = calls_.tree().name_of(handle.inode).value_or(FileName{});
   const bool bypasses = may_bypass(handle, name, thread);
-  const std::shared_ptr<Passed> file = join(handle.inode, name, bypasses);
+  const std::optional<Passed> file = join(handle.inode, name, bypasses);
   if (const InodeId wal = sibling_of(name, format::kWalIndexSuffix, format::kWalSuffix))
     calls_.mirrors().set_index(wal, reader_of(handle.inode));
   if (!file) return {};
   handle.bypasses = file->is_wal && bypasses;
   if (handle.bypasses) {
-    const MutexLock lock(file->mutex);
-    file->has_tail = true;
-    if (file->bypassing_handles++ == 0)
-      calls_.mirrors().follow(
-          handle.inode, reader_of(handle.inode),
-          reader_of(sibling_of(name, format::kWalSuffix, format::kWalIndexSuffix)));
+    calls_.mirrors().follow(
+        handle.inode, reader_of(handle.inode),
+        reader_of(sibling_of(name, format::kWalSuffix, format::kWalIndexSuffix)));
+  } else {
+    calls_.mirrors().admit_reader(handle.inode);
   }
   return {.backing_id = file->backing->id(),
           .is_served = file->is_wal && !bypasses && handle.use.file != nullptr};
 }
 
-// Returns null if the file is not passed, and stays so.
-std::shared_ptr<PassedFiles::Passed> PassedFiles::join(InodeId inode, const FileName& name,
-                                                       bool may_begin) {
+// Returns nullopt if the file is not passed, and stays so.
+std::optional<PassedFiles::Passed> PassedFiles::join(InodeId inode, const FileName& name,
+                                                     bool may_begin) {
   const MutexLock lock(mutex_);
   if (const auto found = files_.find(inode); found != files_.end()) {
-    ++found->second->handles;
+    ++found->second.handles;
     return found->second;
   }
   const bool is_index =
       files_.contains(sibling_of(name, format::kWalIndexSuffix, format::kWalSuffix));
-  if ((!may_begin && !is_index) || calls_.count_handles(inode) != 1) return nullptr;
+  if ((!may_begin && !is_index) || calls_.count_handles(inode) != 1) return std::nullopt;
   std::string obstacle = is_index ? "" : obstacle_for_wal(inode, name);
   OrErrno<std::shared_ptr<BackingFile>> backing;
   if (obstacle.empty()) backing = BackingFile::create(calls_.tree(), inode, device_);
   if (!backing) obstacle = why_not_passed(backing.error());
   if (!is_index || !obstacle.empty()) report(inode, obstacle);
-  if (!obstacle.empty()) return nullptr;
+  if (!obstacle.empty()) return std::nullopt;
   if (!thread_.joinable())
     thread_ = std::jthread(std::bind_front(&PassedFiles::catch_up_regularly, this));
-  const auto file = std::make_shared<Passed>();
-  file->backing = std::move(*backing);
-  file->is_wal = !is_index;
-  file->handles = 1;
-  return files_[inode] = file;
+  return files_[inode] = {.backing = std::move(*backing), .is_wal = !is_index, .handles = 1};
 }
 
 std::string PassedFiles::obstacle_for_wal(InodeId inode, const FileName& name) {
   VolumeTree& tree = calls_.tree();
   if (tree.is_local(inode)) return "it is local";
-  if (std::ranges::count_if(files_, [](const auto& each) { return each.second->is_wal; }) >=
+  if (std::ranges::count_if(files_, [](const auto& each) { return each.second.is_wal; }) >=
       kMaxPassedWals)
     return std::to_string(kMaxPassedWals) + " others bypass it";
   const InodeId index = sibling_of(name, format::kWalSuffix, format::kWalIndexSuffix);
@@ -146,20 +136,11 @@ void PassedFiles::report(InodeId file, const std::string& obstacle) {
 }
 
 void PassedFiles::release(const FileHandle& handle) {
-  const std::shared_ptr<Passed> file = find(handle.inode);
-  if (!file) return;
-  if (handle.bypasses) {
-    const MutexLock lock(file->mutex);
-    if (--file->bypassing_handles == 0) calls_.mirrors().unfollow(handle.inode);
-  }
+  if (!is_wanted()) return;
+  if (handle.bypasses) calls_.mirrors().unfollow(handle.inode);
   const MutexLock lock(mutex_);
-  if (--file->handles == 0) files_.erase(handle.inode);
-}
-
-// A recovery may have accepted those frames, and the next commit then builds on them.
-bool PassedFiles::copy_tail(InodeId inode, Passed& file) {
-  if (file.bypassing_handles != 0 || !std::exchange(file.has_tail, false)) return true;
-  return calls_.mirrors().copy_whole(inode, std::bind_front(&BackingFile::read, file.backing));
+  const auto found = files_.find(handle.inode);
+  if (found != files_.end() && --found->second.handles == 0) files_.erase(found);
 }
 
 // For commits that nobody waits for.

@@ -12,6 +12,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <set>
 #include <string>
 #include <thread>
@@ -51,14 +52,16 @@ class PassedFiles {
   // Makes a change in the tree. If the file is passed, `repeat` then makes it in the backing file.
   template <typename Change, typename Repeat>
   std::invoke_result_t<Change> change(InodeId inode, const Change& in_tree, const Repeat& repeat) {
-    const std::shared_ptr<Passed> file = find(inode);
-    if (!file) return in_tree();
-    const MutexLock lock(file->mutex);
-    if (!copy_tail(inode, *file)) return std::unexpected(kNeverCommitted);
-    auto outcome = in_tree();
-    if (!outcome) return outcome;
-    if (const OrErrno<void> done = repeat(*file->backing); !done)
-      return std::unexpected(done.error());
+    const std::shared_ptr<const BackingFile> backing = backing_of(inode);
+    if (!backing) return in_tree();
+    std::invoke_result_t<Change> outcome;
+    const auto in_both = [&] {
+      outcome = in_tree();
+      if (!outcome) return;
+      if (const OrErrno<void> done = repeat(*backing); !done)
+        outcome = std::unexpected(done.error());
+    };
+    if (!calls_.mirrors().change_both(inode, in_both)) return std::unexpected(kNeverCommitted);
     return outcome;
   }
 
@@ -66,33 +69,24 @@ class PassedFiles {
   struct Passed {
     std::shared_ptr<BackingFile> backing;
     bool is_wal = false;
-    // PassedFiles::mutex_ guards it.
     std::size_t handles = 0;
-
-    Mutex mutex;
-    std::size_t bypassing_handles GUARDED_BY(mutex) = 0;
-    // The tree may lack frames that were not published.
-    bool has_tail GUARDED_BY(mutex) = false;
   };
 
-  std::shared_ptr<Passed> find(InodeId inode) EXCLUDES(mutex_);
   // Returns 0 if there is none.
   InodeId sibling_of(const FileName& name, std::string_view suffix, std::string_view other_suffix);
   bool may_bypass(const FileHandle& handle, const FileName& name, std::uint32_t thread);
-  std::shared_ptr<Passed> join(InodeId inode, const FileName& name, bool may_begin)
-      EXCLUDES(mutex_);
+  std::optional<Passed> join(InodeId inode, const FileName& name, bool may_begin) EXCLUDES(mutex_);
   std::string obstacle_for_wal(InodeId inode, const FileName& name) REQUIRES(mutex_);
   // Without an obstacle, it bypasses FUSE.
   void report(InodeId file, const std::string& obstacle) REQUIRES(mutex_);
   format::WalReader reader_of(InodeId inode) EXCLUDES(mutex_);
-  bool copy_tail(InodeId inode, Passed& file) REQUIRES(file.mutex);
   void catch_up_regularly(const std::stop_token& stop);
 
   VolumeCalls& calls_;
   const IsFenced is_fenced_;
   int device_ = -1;
   Mutex mutex_;
-  std::map<InodeId, std::shared_ptr<Passed>> files_ GUARDED_BY(mutex_);
+  std::map<InodeId, Passed> files_ GUARDED_BY(mutex_);
   std::set<std::string> reported_ GUARDED_BY(mutex_);
   std::jthread thread_ GUARDED_BY(mutex_);
 };

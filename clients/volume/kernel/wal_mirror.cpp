@@ -15,57 +15,65 @@ constexpr std::size_t kMirroredBytesAtOnce = 512UL * 1024;
 
 }  // namespace
 
-void WalMirror::set_index(format::WalReader index) {
-  read_index_ = std::move(index);
-  index_header_.clear();
-}
-
-bool WalMirror::look() {
-  const auto read_index = [this] {
-    return read_index_ ? read_index_(0, format::kWalIndexHeaderBytes / 2).value_or("") : "";
-  };
-  if (published_ && read_index() == index_header_ && !index_header_.empty()) return false;
-  has_news_ = true;
-  // A restart resets the index before it changes the header, so an unchanged header fits it.
-  for (bool fits = false; !fits;) {
-    published_header_ = read_wal_(0, format::kWalHeaderBytes).value_or("");
-    index_header_ = read_index();
-    fits = read_wal_(0, format::kWalHeaderBytes).value_or("") == published_header_;
-  }
-  published_ = format::frames_in_first_copy(index_header_);
-  if (published_ > 0 && !format::layout_of_wal(published_header_)) published_.reset();
-  return published_.has_value();
+OrErrno<bool> WalMirror::look() {
+  // The header cannot change while the index has frames.
+  if (seen_.published > 0 && !wants_tail_ && read_index_header(read_index_) == seen_.index_header)
+    return false;
+  OrErrno<WalSight> sight = look_at_wal(read_wal_, read_index_, wants_tail_);
+  if (!sight) return std::unexpected(sight.error());
+  const bool has_changed = *sight != seen_;
+  has_news_ |= has_changed || wants_tail_ || (!sight->index_counts && !sight->header.empty());
+  seen_ = std::move(*sight);
+  return has_changed;
 }
 
 OrErrno<std::optional<SmallWrite>> WalMirror::copy(bool withholds) {
-  has_news_ = false;
+  has_news_ = wants_tail_ = false;
   withholds_ = withholds;
-  if (!published_) {
-    if (auto copied = copy_whole(); !copied) return std::unexpected(copied.error());
-    return std::nullopt;
-  }
-  // The database has all of the former frames, so they do no harm.
-  if (published_ == 0) return std::nullopt;
-  const format::WalLayout layout = *format::layout_of_wal(published_header_);
-  if (published_header_ != header_ || *published_ < frames_) header_.clear();
+  const std::optional<format::WalLayout> layout = format::layout_of_wal(seen_.header);
+  OrErrno<void> copied = layout ? copy_published(*layout) : copy_unknown_format();
+  if (copied && layout) copied = copy_tail(*layout);
+  if (!copied) return std::unexpected(copied.error());
+  return std::exchange(completion_, {});
+}
+
+// A new header counts even without frames. The former ones are harmless only as a whole, and
+// journal_size_limit cuts them before the first commit is published.
+OrErrno<void> WalMirror::copy_published(const format::WalLayout& layout) {
+  if (seen_.recoverable == 0 && !obeys(VolumeRule::mirror_wal_header)) return {};
+  if (seen_.header != header_ || seen_.published < frames_) header_.clear();
   for (bool has_more = true; has_more;) {
     if (header_.empty()) {
-      if (auto begun = begin_generation(); !begun) return std::unexpected(begun.error());
+      if (auto begun = begin_generation(); !begun) return begun;
     }
     const OrErrno<bool> copied = copy_some_frames(layout);
     if (!copied) return std::unexpected(copied.error());
     has_more = *copied;
   }
-  compares_ = false;
-  if (has_blanks_ && frames_ == published_ && obeys(VolumeRule::mend_passed_wal)) {
+  if (has_blanks_ && frames_ == seen_.published && obeys(VolumeRule::mend_passed_wal)) {
     if (!completion_) completion_ = {.inode = inode_};
     completion_->wal_commit_end = layout.offset_of(frames_);
   }
-  return std::exchange(completion_, {});
+  return {};
+}
+
+OrErrno<void> WalMirror::copy_tail(const format::WalLayout& layout) {
+  const std::uint64_t at_once = kMirroredBytesAtOnce / layout.frame_bytes();
+  for (std::uint64_t frame = seen_.published; frame < seen_.recoverable; frame += at_once) {
+    const std::uint64_t count = std::min(seen_.recoverable - frame, at_once);
+    const auto bytes = read_frames(layout.offset_of(frame), count * layout.frame_bytes());
+    if (!bytes) return std::unexpected(bytes.error());
+    if (!*bytes) break;
+    compares_ = true;
+    if (auto stored = store_frames(layout, layout.offset_of(frame), **bytes); !stored)
+      return stored;
+    compares_ = true;
+  }
+  return {};
 }
 
 OrErrno<void> WalMirror::begin_generation() {
-  header_ = published_header_;
+  header_ = seen_.header;
   frames_ = 0;
   last_frame_.clear();
   has_blanks_ = false;
@@ -82,14 +90,12 @@ OrErrno<void> WalMirror::begin_generation() {
 // Returns whether there are more.
 OrErrno<bool> WalMirror::copy_some_frames(const format::WalLayout& layout) {
   const std::uint64_t count =
-      std::min(*published_ - frames_, kMirroredBytesAtOnce / layout.frame_bytes());
+      std::min(seen_.published - frames_, kMirroredBytesAtOnce / layout.frame_bytes());
   const std::size_t size = last_frame_.size() + count * layout.frame_bytes();
-  const OrErrno<std::string> read = read_wal_(layout.offset_of(frames_) - last_frame_.size(), size);
+  const auto read = read_frames(layout.offset_of(frames_) - last_frame_.size(), size);
   if (!read) return std::unexpected(read.error());
-  // Only frames that the tree has can be gone: by a restart, or a truncation after a checkpoint.
-  if ((compares_ || count == 0) && read_wal_(0, format::kWalHeaderBytes) != header_) return false;
-  if (read->size() != size) return std::unexpected(EIO);
-  std::string_view bytes = *read;
+  if (!*read) return false;
+  std::string_view bytes = **read;
   // A recovery has dropped commits with blank checksums, and others have taken their place.
   if (!bytes.starts_with(last_frame_)) {
     header_.clear();
@@ -110,12 +116,25 @@ OrErrno<bool> WalMirror::copy_some_frames(const format::WalLayout& layout) {
       return std::unexpected(stored.error());
     bytes.remove_prefix(std::exchange(end, 0));
   }
-  return frames_ < *published_;
+  return frames_ < seen_.published;
+}
+
+OrErrno<std::optional<std::string>> WalMirror::read_frames(std::uint64_t at,
+                                                           std::size_t size) const {
+  OrErrno<std::string> bytes = read_wal_(at, size);
+  if (!bytes) return std::unexpected(bytes.error());
+  const OrErrno<std::string> header = read_wal_(0, format::kWalHeaderBytes);
+  if (!header) return std::unexpected(header.error());
+  // A checkpoint came first, so the tree has all commits of the former frames.
+  if (*header != seen_.header) return std::nullopt;
+  if (bytes->size() != size) return std::unexpected(EIO);
+  return std::move(*bytes);
 }
 
 OrErrno<void> WalMirror::store_frames(const format::WalLayout& layout, std::uint64_t at,
                                       std::string_view bytes) {
   if (compares_ && tree_.read(inode_, at, bytes.size()) == bytes) return {};
+  compares_ = false;
   const WriteHints hints = sqlite_.hints_for_frames(inode_, layout, {.at = at, .bytes = bytes});
   if (!std::exchange(withholds_, false)) return store(at, bytes, hints);
   // A recovery ends at a frame for the page 0.
@@ -134,33 +153,23 @@ OrErrno<void> WalMirror::store(std::uint64_t at, std::string_view bytes, const W
   return std::unexpected(written ? ENOSPC : written.error());
 }
 
-OrErrno<void> WalMirror::copy_whole() {
+// Makes the tree's file equal to the WAL. It stops at another header: the first of the former
+// frames alone would be a past state, and the new ones are later than the last look.
+OrErrno<void> WalMirror::copy_unknown_format() {
   header_.clear();
-  while (true) {
-    const OrErrno<std::string> header = read_wal_(0, format::kWalHeaderBytes);
-    if (!header) return std::unexpected(header.error());
-    const OrErrno<bool> is_done = copy_differences(*header);
-    if (!is_done) return std::unexpected(is_done.error());
-    if (*is_done) return {};
-  }
-}
-
-// Returns false if the WAL has restarted: the first of its former frames alone would be a past
-// state.
-OrErrno<bool> WalMirror::copy_differences(const std::string& header) {
   for (std::uint64_t at = 0;; at += kMirroredBytesAtOnce) {
     const OrErrno<std::string> bytes = read_wal_(at, kMirroredBytesAtOnce);
     const OrErrno<std::string> present = tree_.read(inode_, at, kMirroredBytesAtOnce);
     if (!bytes || !present) return std::unexpected(bytes ? present.error() : bytes.error());
-    if (read_wal_(0, format::kWalHeaderBytes) != header) return false;
+    if (read_wal_(0, format::kWalHeaderBytes) != seen_.header) return {};
     const auto same =
         static_cast<std::size_t>(std::ranges::mismatch(*bytes, *present).in1 - bytes->begin());
     if (same < bytes->size()) {
       const std::size_t from = at + same < format::kWalHeaderBytes ? 0 : same;
       if (auto stored = store(at + from, std::string_view(*bytes).substr(from)); !stored)
-        return std::unexpected(stored.error());
+        return stored;
     }
-    if (bytes->size() < kMirroredBytesAtOnce) return true;
+    if (bytes->size() < kMirroredBytesAtOnce) return {};
   }
 }
 

@@ -1,8 +1,5 @@
-// Copies to the tree what SQLite has committed to a WAL that bypasses FUSE.
-//
-// The WAL index says how many frames are published. Those never change until the WAL restarts, and
-// a restart follows a checkpoint, whose writes wait for this copy. Checksums play no part: they may
-// be blank, or be those of pages that were encrypted afterwards.
+// Copies to the tree the header and the commits of a WAL that bypasses FUSE. Published frames stay
+// until the WAL restarts, and a restart follows a checkpoint, whose writes wait for this copy.
 //
 // Threads: one at a time.
 #pragma once
@@ -13,6 +10,7 @@
 #include <utility>
 
 #include "clients/volume/kernel/sqlite_commits.hpp"
+#include "clients/volume/kernel/wal_sight.hpp"
 
 namespace quorate::volume {
 
@@ -22,25 +20,31 @@ class WalMirror {
   WalMirror(VolumeTree& tree, SqliteCommits& sqlite, InodeId inode, format::WalReader wal)
       : tree_(tree), sqlite_(sqlite), inode_(inode), read_wal_(std::move(wal)) {}
 
-  // Without an index that it understands, each copy compares the whole file.
-  void set_index(format::WalReader index);
+  // Without an index that counts, each copy compares all commits.
+  void set_index(format::WalReader index) { read_index_ = std::move(index); }
+  // The next copy includes the tail. See WalSight.
+  void want_tail() { wants_tail_ = true; }
+  // Both the WAL and the tree's file have got the same change.
+  void note_direct_change() { compares_ = true; }
 
-  // Notes what is published now. Returns whether that has changed since the last look.
-  bool look();
+  // Notes how far the commits reach now. Returns whether that has changed since the last look.
+  OrErrno<bool> look();
   bool has_news() const { return has_news_; }
   // Copies up to the last look. With `withholds`, no recovery finds the new commits yet. Returns
   // the write that completes the copy, if there is one.
   OrErrno<std::optional<SmallWrite>> copy(bool withholds);
-  // Makes the tree's file equal to the WAL, also beyond its commits.
-  OrErrno<void> copy_whole();
 
  private:
+  OrErrno<void> copy_published(const format::WalLayout& layout);
+  OrErrno<void> copy_tail(const format::WalLayout& layout);
   OrErrno<void> begin_generation();
   OrErrno<bool> copy_some_frames(const format::WalLayout& layout);
+  // Returns nullopt if the WAL has restarted since the last look.
+  OrErrno<std::optional<std::string>> read_frames(std::uint64_t at, std::size_t size) const;
   OrErrno<void> store_frames(const format::WalLayout& layout, std::uint64_t at,
                              std::string_view bytes);
   OrErrno<void> store(std::uint64_t at, std::string_view bytes, const WriteHints& hints = {});
-  OrErrno<bool> copy_differences(const std::string& header);
+  OrErrno<void> copy_unknown_format();
 
   VolumeTree& tree_;
   SqliteCommits& sqlite_;
@@ -48,10 +52,8 @@ class WalMirror {
   const format::WalReader read_wal_;
   format::WalReader read_index_;
 
-  // As of the last look. `published_` is nullopt if the index does not tell.
-  std::string index_header_;
-  std::string published_header_;
-  std::optional<std::uint64_t> published_;
+  WalSight seen_;
+  bool wants_tail_ = false;
   bool has_news_ = false;
 
   // What the tree has.
@@ -59,7 +61,7 @@ class WalMirror {
   std::uint64_t frames_ = 0;
   std::string last_frame_;
   bool has_blanks_ = false;
-  // It may have further frames already.
+  // It may have further frames already, which must not be withheld again.
   bool compares_ = false;
 
   // These two are of the copy that is under way.

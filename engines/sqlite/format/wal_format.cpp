@@ -110,4 +110,10 @@ std::optional<std::uint32_t> frames_in_first_copy(std::string_view index_header)
   return native_word_at(&index_header[kLastFrameField]);
 }
 
+bool index_has_salts_of(std::string_view wal_header, std::string_view index_header) {
+  constexpr std::size_t kIndexSaltsField = 32;
+  return index_header.substr(kIndexSaltsField, kWalSaltsBytes) ==
+         wal_header.substr(kWalSaltsField, kWalSaltsBytes);
+}
+
 }  // namespace quorate::format

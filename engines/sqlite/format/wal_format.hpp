@@ -38,4 +38,7 @@ std::optional<std::uint32_t> published_frames(std::string_view index_header);
 // The same from the first copy alone. A writer changes that last, so it is valid at any time.
 std::optional<std::uint32_t> frames_in_first_copy(std::string_view index_header);
 
+// Whether the first copy has the salts of this WAL's header. Precondition: both are complete.
+bool index_has_salts_of(std::string_view wal_header, std::string_view index_header);
+
 }  // namespace quorate::format

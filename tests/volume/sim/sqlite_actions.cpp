@@ -121,8 +121,9 @@ class PassedDatabase {
     publish(0);
     const auto reader_of = [](const std::shared_ptr<ModelFile>& file) {
       return [file](std::uint64_t at, std::size_t size) -> OrErrno<std::string> {
-        if (random().chance(100))
-          sleep_us(random().between(0, size > kBlockBytes ? 60 * kMs : 200));
+        const bool has_frames = size > kSimulatedWal.page_bytes;
+        if (random().chance(has_frames ? 400 : 100))
+          sleep_us(random().between(0, has_frames ? 60 * kMs : 200));
         return file->bytes.substr(std::min(at, file->bytes.size()), size);
       };
     };
@@ -167,6 +168,9 @@ class PassedDatabase {
     frames_ = frames;
     const std::array<std::uint32_t, 12> words{3'007'000, 0, ++changes_, 0, frames};
     index_->bytes.assign(reinterpret_cast<const char*>(words.data()), sizeof(words));
+    constexpr std::size_t kSaltsInWal = 16;
+    constexpr std::size_t kSaltsInIndex = 32;
+    if (frames > 0) index_->bytes.replace(kSaltsInIndex, 8, backing_->bytes, kSaltsInWal, 8);
   }
 
   Worker& worker_;
