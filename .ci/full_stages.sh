@@ -28,6 +28,8 @@ computing build-image chrt --idle 0 ./dev image --build-only
 for group in bench fuzz_sql tools contract sim sim_long mount_sim volume_sim; do
   computing "$group" ./dev test long "$group"
 done
+computing wal ./dev chaos-wal
+computing wal-controls ./dev chaos-wal --controls
 computing seeds ./dev quick seeds
 # The sanitizers get the parts that handle memory by hand, and those that run threads. The other C++ tests take too long
 # to build twice more, so `./dev asan` and `./dev tsan` run them before a release.

@@ -51,6 +51,13 @@ run_fuse_chaos() {
 
 command_chaos_mount() { run_fuse_chaos tests/mount/chaos_run.py "$@"; }
 command_chaos_volume() { run_fuse_chaos tests/volume/volume_chaos.py "$@"; }
+command_chaos_wal() {
+  install_for_build "${TEST_PACKAGES[@]}"
+  install_sqlite_ciphers
+  install_newest_apsw
+  build release quorate quorate-broken
+  exec /usr/bin/python3 tests/volume/wal_differential.py "$@"
+}
 command_chaos_service() {
   install_prometheus
   run_fuse_chaos tests/volume/service_chaos.py "$@"

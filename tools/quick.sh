@@ -14,6 +14,7 @@ prepare_quick() {
   local group targets=(quorate sqlite_shared)
   install_for_build "${TEST_PACKAGES[@]}" "${CHAOS_PACKAGES[@]}" "${SANITIZER_PACKAGES[@]}"
   install_for_group tools
+  install_sqlite_ciphers
   for group in unit contract sim cluster mount volume; do targets+=("tests/$group/all"); done
   build release "${targets[@]}"
 }

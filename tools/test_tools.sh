@@ -179,6 +179,17 @@ get_apsw() { pip_into "$1" "apsw==$APSW"; }
 get_newest_apsw() { pip_into "$1" apsw; }
 get_sqlite_ciphers() { pip_into "$1" "sqlcipher3==$SQLCIPHER3" "apsw-sqlite3mc==$APSW_SQLITE3MC"; }
 
+install_sqlite_ciphers() {
+  install_packages python3-pip
+  install_tool sqlite_ciphers "$SQLCIPHER3 $APSW_SQLITE3MC" get_sqlite_ciphers
+}
+
+# The newest APSW is looked up once a day.
+install_newest_apsw() {
+  install_packages python3-pip
+  install_tool apsw_newest "$(date +%F)" get_newest_apsw
+}
+
 # It needs a later Node.js than Debian has.
 get_better_sqlite3() {
   if command -v micromamba >/dev/null; then
@@ -204,12 +215,12 @@ get_go_sqlite() {
   recent_go build -C tests/mount/builds -buildvcs=false -o "$1/connection" && recent_go vet -C tests/mount/builds
 }
 
-# The builds of SQLite that tests/mount/sqlite_builds.py names. The newest APSW is looked up once a day.
+# The builds of SQLite that tests/mount/sqlite_builds.py names.
 install_sqlite_builds() {
   install_commands node=nodejs npm=npm
   install_packages python3-pip
   install_tool apsw "$APSW" get_apsw
-  install_tool apsw_newest "$(date +%F)" get_newest_apsw
+  install_newest_apsw
   install_tool better_sqlite3 "$BETTER_SQLITE3" get_better_sqlite3
   install_tool go_sqlite "$(cat tests/mount/builds/{go.mod,connection.go} | sha256sum | cut -c 1-16)" get_go_sqlite
 }
@@ -306,7 +317,7 @@ install_for_group() {
       install_sqlite_builds
       install_applications
       install_prometheus
-      install_tool sqlite_ciphers "$SQLCIPHER3 $APSW_SQLITE3MC" get_sqlite_ciphers
+      install_sqlite_ciphers
       ;;
     machines)
       ((EUID == 0)) || die "the group 'machines' needs root"

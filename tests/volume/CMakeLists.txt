@@ -7,4 +7,8 @@ if(NOT QUORATE_SANITIZE)
   add_test(NAME volume_sim COMMAND quorate-volume-sim --seeds 30)
   add_test(NAME volume_sim_replay COMMAND quorate-volume-sim --twice --first 30 --seeds 2)
   add_test(NAME volume_sim_controls COMMAND quorate-volume-sim --controls)
+
+  add_executable(quorate-broken broken_rule.cpp ${PROJECT_SOURCE_DIR}/server/main.cpp)
+  target_link_libraries(quorate-broken PRIVATE quorate_cli quorate_allocator)
+  set_target_properties(quorate-broken PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
 endif()
