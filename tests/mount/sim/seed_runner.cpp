@@ -64,12 +64,14 @@ int run_seeds(const Simulator& simulator, std::uint64_t first, std::uint64_t cou
   return failed == 0 ? 0 : 1;
 }
 
-// A seed counts only if it holds while the rule is obeyed.
+// Exits if the seed also fails while the rule is obeyed.
 bool notices(const Simulator& simulator, const BreakableRule& control, std::uint64_t seed) {
   control.set_broken(true);
   const bool fails = !run_seed(simulator, seed);
   control.set_broken(false);
-  return fails && run_seed(simulator, seed);
+  if (!fails || run_seed(simulator, seed)) return fails;
+  std::puts(fmt::format("FAILED seed {}, also with every rule", seed).c_str());
+  std::exit(2);
 }
 
 int run_controls(const Simulator& simulator, const std::string& only, std::uint64_t limit) {
