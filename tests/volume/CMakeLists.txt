@@ -6,6 +6,8 @@ if(NOT QUORATE_SANITIZE)
   compile_together(quorate-volume-sim)
   add_test(NAME volume_sim COMMAND quorate-volume-sim --seeds 30)
   add_test(NAME volume_sim_replay COMMAND quorate-volume-sim --twice --first 30 --seeds 2)
+  # A WAL gets its first commits while others are copied.
+  add_test(NAME volume_sim_new_wal COMMAND quorate-volume-sim --first 49461 --seeds 1)
   add_test(NAME volume_sim_controls COMMAND quorate-volume-sim --controls)
 
   add_executable(quorate-broken broken_rule.cpp ${PROJECT_SOURCE_DIR}/server/main.cpp)

@@ -15,8 +15,8 @@ def node(tmp_path_factory):
 
 
 @pytest.mark.parametrize(("build", "path", "seeds"), [
-    ("debian", "bypass", [8, 10, 12]), ("sqlcipher", "bypass", [11]), ("debian", "fuse", [1]), ("debian", "commit", [2]),
-    ("sqlcipher", "fsync", [3])])
+    ("debian", "bypass", [8, 10, 12]), ("sqlcipher", "bypass", [11]), ("debian", "fuse", [1]),
+    ("debian", "commit", [2]), ("sqlcipher", "fsync", [3])])
 def test_the_cluster_has_only_states_of_the_model(node, name, tmp_path, build, path, seeds):
     assert run_trials(node, tmp_path, name, build, path, seeds)["kills"] > 0
 

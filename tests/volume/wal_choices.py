@@ -69,7 +69,8 @@ def transaction(rng, state, build):
 def upkeep(rng):
     """Returns a statement that changes the files, but no row."""
     return rng.choice([
-        *(f"PRAGMA wal_checkpoint({mode})" for mode in 3 * CHECKPOINTS), "VACUUM", "VACUUM", "PRAGMA incremental_vacuum",
-        f"PRAGMA journal_mode = {rng.choice(['DELETE', 'TRUNCATE', 'PERSIST'])}", "PRAGMA journal_mode = WAL",
-        f"PRAGMA locking_mode = {rng.choice(['EXCLUSIVE', 'NORMAL'])}", *rng.sample(connection_settings(rng), 2),
+        *(f"PRAGMA wal_checkpoint({mode})" for mode in 3 * CHECKPOINTS), "VACUUM", "VACUUM",
+        "PRAGMA incremental_vacuum", f"PRAGMA journal_mode = {rng.choice(['DELETE', 'TRUNCATE', 'PERSIST'])}",
+        "PRAGMA journal_mode = WAL", f"PRAGMA locking_mode = {rng.choice(['EXCLUSIVE', 'NORMAL'])}",
+        *rng.sample(connection_settings(rng), 2),
     ])

@@ -1,4 +1,4 @@
-"""Runs the trials of wal_trial.py with each build of SQLite and on both paths of the WAL, and then wal_frameworks.py."""
+"""Runs the trials of wal_trial.py with each build of SQLite on both paths of the WAL, and then wal_frameworks.py."""
 
 import argparse
 import collections

@@ -15,7 +15,8 @@ class Model:
     """Each transaction stores its number in `head`, which names the state."""
 
     def __init__(self):
-        self.database, self.numbers, self.states = sqlite3.connect(":memory:", isolation_level=None), itertools.count(1), {}
+        self.database = sqlite3.connect(":memory:", isolation_level=None)
+        self.numbers, self.states = itertools.count(1), {}
         self.keep(0, SCHEMA)
         # The application's files may be in any of the first. The cluster's copy may lag, back to the acknowledgement.
         self.local, self.copied = {0}, {0}

@@ -1,4 +1,4 @@
-"""Processes with a real SQLite, inside and outside the command of a volume's host, that stop at a chosen system call."""
+"""Processes with a real SQLite, inside and outside a host's command, that stop at a chosen system call."""
 
 import contextlib
 import enum
