@@ -21,7 +21,7 @@ def create(top):
         file.truncate(9_000_000)
     os.link(top / "sub/closed/large", top / "twin")
     (top / "inside").symlink_to("sub/closed")
-    (top / "outside").symlink_to("../elsewhere")
+    (top / "outside").symlink_to("/usr/bin/env")
     os.setxattr(top / "a", "user.bytes", b"\0\xff")
     os.setxattr(top / "sub", "user.empty", b"")
     for name in ("a", "sub", "inside"):

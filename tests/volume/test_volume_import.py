@@ -86,6 +86,36 @@ def test_what_cannot_work_is_refused_before_a_volume_exists(cluster, name, refus
     assert f'"{name}"' not in quorate(cluster, "db", "list", "--format", "json").stdout
 
 
+@pytest.mark.parametrize("links", [
+    {"app.db": "../disk/app.db"},
+    {"app.db": "../disk/missing"},
+    {"uploads": "{top}/disk"},
+    {"a": "sub/b", "sub/b": "../../disk/app.db"},
+    {"a": "sub/up/../disk", "sub/up": ".."},
+    {"a": "../disk/back"},
+    {"app.db": "/dev/shm/app.db"},
+], ids=["file", "dangling", "directory", "chain", "dots after a link", "out and back", "database among system files"])
+def test_a_link_that_leaves_the_directory_is_refused(cluster, name, refusal, tmp_path, links):
+    (data := tmp_path / "data").joinpath("sub").mkdir(parents=True)
+    (tmp_path / "disk").mkdir()
+    (tmp_path / "disk/app.db").touch()
+    (tmp_path / "disk/back").symlink_to(data / "sub")
+    for link, target in links.items():
+        (data / link).symlink_to(target.format(top=tmp_path))
+    assert f"add `--local ./{next(iter(links))}`" in refusal(data)
+    assert f'"{name}"' not in quorate(cluster, "db", "list", "--format", "json").stdout
+
+
+def test_links_that_stay_inside_or_that_local_names_are_imported(host, take_over, tmp_path):
+    (data := tmp_path / "data").joinpath("sub").mkdir(parents=True)
+    links = {"sub/logs": tmp_path, "whole": data / "sub", "chain": "whole/../whole", "loop": "loop", "new": "sub/new",
+             "quiet": "/dev/null"}
+    for link, target in links.items():
+        (data / link).symlink_to(target)
+    owner = host("--import", "--local", "./sub/logs", path=data, lease_ms=SHORT_LEASE_MS)
+    assert take_over(owner).run("readlink", *links).stdout.split() == [str(each) for each in links.values()]
+
+
 def test_an_existing_volume_is_accepted_only_if_it_is_equal(host, refusal, data, tmp_path):
     before = describe(data)
     host("--import", path=data).stop()

@@ -7,6 +7,7 @@
 #include "clients/volume/copy/import_check.hpp"
 #include "clients/volume/copy/newer_files.hpp"
 #include "clients/volume/copy/originals.hpp"
+#include "clients/volume/copy/outside_links.hpp"
 #include "clients/volume/copy/tree_filling.hpp"
 #include "clients/volume/copy/volume_hold.hpp"
 #include "clients/volume/sync/follower.hpp"
@@ -102,6 +103,10 @@ Result<void> store_originals(const ClusterClient& cluster, const ImportOptions& 
   if (auto gathered = gather_if_new(cluster, options); !gathered) return gathered;
   const Result<SourceTree> source = SourceTree::scan(options.directory);
   if (!source) return fail(source);
+  if (!options.gather) {
+    const LinkRules rules{.local_patterns = options.local_patterns};
+    if (auto inside = check_outside_links(*source, rules); !inside) return inside;
+  }
   if (auto resting = source->check_at_rest(); !resting) return resting;
   const Result<FoundVolume> volume =
       find_or_create_volume(cluster, options.name, {.is_importing = true}, end_of_patience());

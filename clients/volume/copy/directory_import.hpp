@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <functional>
 #include <string>
+#include <vector>
 
 #include "clients/cpp/api_client.hpp"
 
@@ -21,8 +22,10 @@ struct ImportOptions {
   // As for VolumeCache::open(). The caller does not have it open.
   std::filesystem::path cache;
   std::chrono::milliseconds lease;
-  // If given, it is called first, and may add files once it has called `claim`. A complete volume
-  // does without it.
+  // See LinkRules.
+  std::vector<std::string> local_patterns = {};
+  // If given, it is called first, checks the links in its own way, and may add files once it has
+  // called `claim`. A complete volume does without it.
   std::function<Result<void>(const ClaimImport& claim)> gather = {};
 };
 

@@ -39,7 +39,6 @@ class SourceScanner {
     if (size > kMaxFileBytes) return file.refusal("is larger than a volume's files can be.");
     if (tree_.files.size() >= kMaxFiles)
       return tree_.files.front().refusal("has more files than a volume can hold.");
-    if (S_ISLNK(mode)) check_link(file);
     if (::lgetxattr(file.path.c_str(), "system.posix_acl_access", nullptr, 0) > 0)
       warn(file, "has an ACL, which is not imported. Some users may lose their access.");
     if (!S_ISDIR(mode) && file.status.st_nlink > 1) {
@@ -57,16 +56,6 @@ class SourceScanner {
   void warn(const SourceFile& file, const std::string& rest) {
     if (++warnings_ <= kMaxWarnings) spdlog::warn("{} {}", escaped_name(file.path), rest);
     if (warnings_ == kMaxWarnings + 1) spdlog::warn("Further warnings are not shown.");
-  }
-
-  void check_link(const SourceFile& link) {
-    std::error_code error;
-    const auto written = directory_of(link.path) / std::filesystem::read_symlink(link.path, error);
-    std::filesystem::path target = std::filesystem::weakly_canonical(written, error);
-    if (error) target = written.lexically_normal();
-    if ((target.native() + "/").starts_with(tree_.files.front().path + "/")) return;
-    warn(link, "points outside the volume, to " + escaped_name(target.native()) +
-                   ". Only the link is replicated.");
   }
 
   SourceTree& tree_;

@@ -32,7 +32,8 @@ ImportOptions import_options_of(const HostOptions& options) {
   ImportOptions result{.name = options.name,
                        .directory = options.directory,
                        .cache = options.cache,
-                       .lease = options.lease};
+                       .lease = options.lease,
+                       .local_patterns = options.local_patterns};
   if (options.gather) result.gather = std::bind_front(options.gather, options.directory);
   return result;
 }
