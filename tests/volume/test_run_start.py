@@ -187,6 +187,10 @@ def test_a_host_without_files_waits_for_an_import_into_an_empty_database(cluster
     assert wait_any_owner(waiting, host("--import", path=tmp_path / "files", waits=False)).shell("cat file") == "text"
 
 
-def test_docker_as_the_command_gets_a_warning(host, tmp_path):
-    (docker := tmp_path / "docker").symlink_to("/bin/sleep")
-    assert "Use --compose" in host(command=[docker, "1000"]).log()
+@pytest.mark.parametrize("command", [["docker", "run", "app"], ["sh", "-c", "cd . && exec podman-compose up"]])
+def test_a_command_that_starts_containers_is_refused(cluster, name, host, tmp_path, command):
+    for program in "docker", "podman-compose":
+        (tmp_path / program).symlink_to("/bin/false")
+    refused = host(command=command, prefix=["env", f"PATH={tmp_path}:/usr/bin"], waits=False)
+    assert refused.wait_ended() == 1 and "use --compose instead" in refused.log()
+    assert f'"{name}"' not in quorate(cluster, "db", "list", "--format", "json").stdout

@@ -9,9 +9,12 @@
 
 #include "clients/cpp/database_choice.hpp"
 #include "clients/cpp/duration_option.hpp"
+#include "clients/volume/cli/container_command.hpp"
 #include "clients/volume/cli/supervision_options.hpp"
+#include "clients/volume/cli/unfenced_command.hpp"
 #include "clients/volume/compose/compose_workload.hpp"
 #include "clients/volume/compose/project_moves.hpp"
+#include "clients/volume/copy/originals.hpp"
 #include "clients/volume/host/host_process.hpp"
 #include "clients/volume/host/host_restart.hpp"
 #include "clients/volume/host/supervised_command.hpp"
@@ -45,16 +48,6 @@ void warn_of_trust_in_loopback(const volume::RelayOptions& relay) {
   }
 }
 
-void warn_of_containers(const std::vector<std::string>& command) {
-  if (command.empty()) return;
-  const std::string program = std::filesystem::path(command.front()).filename();
-  if (!program.starts_with("docker") && !program.starts_with("podman")) return;
-  spdlog::warn(
-      "Containers do not descend from {}, so they outlive the lease, and can start again without "
-      "the volume. That loses data. Use --compose instead of a command.",
-      program);
-}
-
 // Returns the options that the service's own `quorate run` gets.
 std::vector<std::string> arguments_of_service(const RunFlags& flags) {
   const volume::HostOptions& host = flags.host;
@@ -82,26 +75,44 @@ std::vector<std::string> arguments_of_service(const RunFlags& flags) {
   return words;
 }
 
+// Returns an empty text unless the command starts containers.
+std::string fault_of_command(const std::vector<std::string>& command) {
+  const std::string program = volume::container_program_in(command);
+  if (program.empty()) return {};
+  return "The containers that " + program +
+         " starts would outlive the lease, and can start again without the volume. That loses "
+         "data. Define them in a compose.yaml in the directory, and use --compose instead of a "
+         "command.";
+}
+
 std::unique_ptr<volume::Workload> create_workload(RunFlags& flags) {
   if (flags.is_compose) return volume::create_compose_workload(flags.host, flags.compose);
   if (flags.host.command.empty()) return nullptr;
+  if (std::string fault = fault_of_command(flags.host.command); !fault.empty())
+    return std::make_unique<volume::UnfencedCommand>(flags.host, std::move(fault));
   return std::make_unique<volume::SupervisedCommand>(flags.host);
 }
 
 Result<void> prepare_workload(RunFlags& flags) {
   volume::HostOptions& host = flags.host;
+  const bool is_under_systemd = std::getenv("NOTIFY_SOCKET") != nullptr;
   if (!flags.is_compose) {
     if (host.command.empty() && (host.supervision.restarts || host.supervision.stop_timeout)) {
       return fail(ErrorCode::malformed_request,
                   "--restart, --health and --stop-timeout require a command, or --compose.");
     }
-    if (!volume::is_restarted_host()) warn_of_containers(host.command);
+    const std::string fault = fault_of_command(host.command);
+    if (fault.empty()) return {};
+    // An upgrade must not stop a service that runs already. Its cache shows that it does.
+    if (!volume::is_restarted_host() &&
+        (!is_under_systemd || flags.is_service || !volume::has_files(host.cache).value_or(false)))
+      return fail(ErrorCode::precondition_failed, fault);
+    spdlog::warn("{}", fault);
     return {};
   }
   host.gather = [&flags](const std::filesystem::path& directory, const volume::ClaimImport& claim) {
     return volume::gather_project(directory, flags.compose, claim);
   };
-  const bool is_under_systemd = std::getenv("NOTIFY_SOCKET") != nullptr;
   return volume::check_compose_host(!is_under_systemd && !volume::is_restarted_host());
 }
 

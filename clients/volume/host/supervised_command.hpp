@@ -13,7 +13,7 @@
 
 namespace quorate::volume {
 
-class SupervisedCommand final : public Workload {
+class SupervisedCommand : public Workload {
  public:
   // The options outlive it, and get the command's failures.
   explicit SupervisedCommand(HostOptions& host) : host_(host) {}
