@@ -228,7 +228,7 @@ def test_a_standby_that_lacks_an_outside_path_says_so_and_lets_another_go_first(
     lacking, ready = other_than(owner, machines)
     for machine in owner, ready:
         machine.run("mkdir /media/films")
-    owner.run(f"sed -i 's,more:/data,&\\, /media/films:/films,' {DIRECTORY}/compose.yaml")
+    owner.run(f"sed -i 's,more:/data,&\\, /media/films:/films:ro,' {DIRECTORY}/compose.yaml")
     compose(owner, "up -d")
     owner.wait_for(f"quorate status | grep '{lacking.name} is not ready. This machine lacks /media/films'")
     assert "is not ready" in owner.run(f"quorate volume move wiki --to {lacking.name}", status=1)

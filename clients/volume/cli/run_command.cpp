@@ -9,6 +9,7 @@
 
 #include "clients/cpp/database_choice.hpp"
 #include "clients/cpp/duration_option.hpp"
+#include "clients/volume/cli/compose_flags.hpp"
 #include "clients/volume/cli/container_command.hpp"
 #include "clients/volume/cli/supervision_options.hpp"
 #include "clients/volume/cli/unfenced_command.hpp"
@@ -59,6 +60,8 @@ std::vector<std::string> arguments_of_service(const RunFlags& flags) {
   add(host.imports, "--import");
   add(flags.is_compose, "--compose");
   add(flags.compose.discards_anonymous_volumes, "--discard-anonymous-volumes");
+  for (const std::string& each : flags.compose.accepted_outside)
+    words.push_back("--accept-outside=" + each);
   add(flags.is_compose || !host.command.empty(), "--restart");
   add(!supervision.health_url.empty(), "--health=" + supervision.health_url);
   add(supervision.stop_signal != SIGTERM,
@@ -111,9 +114,10 @@ Result<void> prepare_workload(RunFlags& flags) {
     return {};
   }
   host.gather = [&flags](const std::filesystem::path& directory, const volume::ClaimImport& claim) {
-    return volume::gather_project(directory, flags.compose, claim);
+    return volume::gather_project(directory, flags.host, flags.compose, claim);
   };
-  return volume::check_compose_host(!is_under_systemd && !volume::is_restarted_host());
+  flags.compose.is_for_service = flags.is_service;
+  return volume::check_compose_host(host, !is_under_systemd && !volume::is_restarted_host());
 }
 
 std::map<std::string, volume::SyncMode> sync_modes() {
@@ -144,8 +148,9 @@ int run_as_host(RunFlags& flags) {
   if (auto prepared = prepare_workload(flags); !prepared)
     return report_failure(prepared.error().message);
   if (!flags.is_service) volume::run_host(flags.server, options, create_workload(flags).get());
-  const Result<void> installed = volume::install_host_service(
-      flags.server, options, arguments_of_service(flags), flags.is_compose);
+  const Result<void> installed =
+      volume::install_host_service(flags.server, options, arguments_of_service(flags),
+                                   flags.is_compose ? &flags.compose : nullptr);
   return installed ? EXIT_SUCCESS : report_failure(installed.error().message);
 }
 
@@ -189,10 +194,7 @@ void add_compose_options(CLI::App& command, CLI::Option& program, RunFlags& flag
                     "volumes are replicated too. Requires root.")
           ->excludes(&program)
           ->each([&flags](const std::string&) { flags.prefers_login_of_root = true; });
-  command
-      .add_flag("--discard-anonymous-volumes", flags.compose.discards_anonymous_volumes,
-                "With --compose: accept anonymous volumes, whose files are lost at each takeover.")
-      ->needs(compose);
+  volume::add_compose_flags(command, *compose, flags.compose);
 }
 
 void add_address_options(CLI::App& command, volume::HostOptions& host) {

@@ -196,12 +196,14 @@ class ComposeWorkload final : public Workload {
 
 }  // namespace
 
-Result<void> check_compose_host(bool may_ask_docker) {
+Result<void> check_compose_host(const HostOptions& host, bool may_ask_docker) {
   if (::geteuid() != 0)
     return fail(ErrorCode::precondition_failed, "--compose requires root. Use sudo.");
   if (auto local = check_docker_address(); !local) return local;
   if (auto usable = check_cgroups(); !usable) return usable;
-  return may_ask_docker ? check_docker_and_compose() : Result<void>();
+  if (!may_ask_docker) return {};
+  if (auto usable = check_docker_and_compose(); !usable) return usable;
+  return check_relay_covers_networks(host);
 }
 
 std::unique_ptr<Workload> create_compose_workload(HostOptions& host,

@@ -10,7 +10,7 @@ namespace quorate::volume {
 
 // Finds what keeps this machine from running any project, and changes nothing. A host that starts
 // before Docker must not wait for it, and reports the faults of Docker as its problem instead.
-Result<void> check_compose_host(bool may_ask_docker);
+Result<void> check_compose_host(const HostOptions& host, bool may_ask_docker);
 
 // Both outlive it, and `host` gets the project's failures. It lives as long as the process.
 std::unique_ptr<Workload> create_compose_workload(HostOptions& host, const ComposeOptions& options);

@@ -21,7 +21,8 @@ std::unexpected<Error> refuse_ordinary_volume(const Container& container,
 
 }  // namespace
 
-void ContainerAdmission::adopt(const CreatedProject& project) {
+void ContainerAdmission::adopt(const CreatedProject& project, bool is_takeover) {
+  is_takeover_ = is_takeover;
   project_ = project.definition.name;
   record_ = project.record;
   admitted_.clear();
@@ -32,6 +33,7 @@ void ContainerAdmission::expect(const ProjectDefinition& definition) {
   if (definition.name != project_) return;
   volumes_ = definition.volumes;
   services_ = definition.services;
+  hazards_.expect(definition);
   const auto names = volumes_ | std::views::keys;
   watch_.include(project_, {names.begin(), names.end()});
 }
@@ -59,6 +61,7 @@ Result<std::vector<Container>> ContainerAdmission::survey() {
       objection_ = checked.error().message;
     }
   }
+  is_takeover_ = false;
   std::map<std::string, std::string> policies;
   for (Container& each : *containers) {
     // One that is being removed refuses, and the next survey tries again.
@@ -94,7 +97,7 @@ void ContainerAdmission::refuse_unfenced(const std::vector<Container>& container
   }
 }
 
-Result<void> ContainerAdmission::admit(const Container& container, ProjectRecord& record) const {
+Result<void> ContainerAdmission::admit(const Container& container, ProjectRecord& record) {
   if (host_.sync == SyncMode::response && container.is_exposed) {
     return fail(ErrorCode::precondition_failed,
                 "Clients could reach the service " + container.service +
@@ -109,6 +112,7 @@ Result<void> ContainerAdmission::admit(const Container& container, ProjectRecord
       record_image(project_, container.image, container.image_id, may_be_built);
   if (!service) return fail(service);
   if (auto admitted = admit_mounts(container, *service); !admitted) return admitted;
+  if (auto safe = hazards_.admit(container, is_takeover_); !safe) return safe;
   if (!container.is_service()) return {};
   ServiceRecord& entry = record.services[container.service];
   // It was started by its digest, in place of the definition's tag.

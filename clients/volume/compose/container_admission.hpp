@@ -4,6 +4,7 @@
 // Threads: one at a time. Calls block. One object serves one ownership.
 #pragma once
 
+#include "clients/volume/compose/hazard_watch.hpp"
 #include "clients/volume/compose/project_setup.hpp"
 
 namespace quorate::volume {
@@ -12,10 +13,15 @@ class ContainerAdmission {
  public:
   // All outlive it.
   ContainerAdmission(const HostOptions& host, const ComposeOptions& options, ContainerWatch& watch)
-      : host_(host), options_(options), watch_(watch), directory_(host.directory) {}
+      : host_(host),
+        options_(options),
+        watch_(watch),
+        directory_(host.directory),
+        hazards_(host, options) {}
 
-  // Until this is called, nothing is recorded.
-  void adopt(const CreatedProject& project);
+  // Until this is called, nothing is recorded. For `is_takeover`, see HazardWatch::admit(); it
+  // applies to the containers that exist now.
+  void adopt(const CreatedProject& project, bool is_takeover);
   const ProjectRecord& record() const { return record_; }
 
   // Returns the containers, each with the restart policy that it was created with.
@@ -24,9 +30,10 @@ class ContainerAdmission {
   const std::string& objection() const { return objection_; }
   // Prepares for the user's next `up`, which takes effect with the next survey.
   void expect(const ProjectDefinition& definition);
+  HazardWatch& hazards() { return hazards_; }
 
  private:
-  Result<void> admit(const Container& container, ProjectRecord& record) const;
+  Result<void> admit(const Container& container, ProjectRecord& record);
   Result<void> tolerate(const Container& container) const;
   Result<void> admit_mounts(const Container& container, ServiceRecord& service) const;
   void refuse_unfenced(const std::vector<Container>& containers);
@@ -47,6 +54,8 @@ class ContainerAdmission {
   ContainerIds admitted_;
   std::string objection_;
   std::string unreplicated_;
+  bool is_takeover_ = false;
+  HazardWatch hazards_;
 };
 
 }  // namespace quorate::volume

@@ -15,7 +15,8 @@ std::vector<ContainerMount> mounts_in(const JsonTree& json) {
     if (type != "bind" && type != "volume") continue;
     mounts.push_back({.volume = json_text(mount, "Name"),
                       .source = json_text(mount, "Source"),
-                      .destination = json_text(mount, "Destination")});
+                      .destination = json_text(mount, "Destination"),
+                      .is_writable = json_field(mount, "RW") != false});
   }
   std::ranges::sort(mounts, {}, &ContainerMount::destination);
   return mounts;
@@ -31,6 +32,8 @@ ListedContainer listed_container_in(const JsonTree& json) {
       .project = json_text(labels, kProjectLabel),
       .service = json_text(labels, "com.docker.compose.service"),
       .project_directory = json_text(labels, "com.docker.compose.project.working_dir"),
+      .definition_files = json_text(labels, "com.docker.compose.project.config_files"),
+      .env_files = json_text(labels, "com.docker.compose.project.environment_file"),
       .is_one_off = json_text(labels, "com.docker.compose.oneoff") == "True",
       .is_running = state == "running" || state == "paused" || state == "restarting",
       .image_id = json_text(json, "ImageID"),
@@ -74,6 +77,9 @@ Container container_in(const ListedContainer& listed, const JsonTree& json) {
   container.stop_timeout =
       std::chrono::seconds(json_number(config, "StopTimeout", kDockerStopTimeoutS));
   container.is_exposed = is_exposed_by(settings);
+  for (const auto& [name, unused] :
+       json_field(json_field(json, "NetworkSettings"), "Networks").items())
+    container.networks.push_back(name);
   return container;
 }
 

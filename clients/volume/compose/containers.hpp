@@ -18,6 +18,7 @@ struct ContainerMount {
   std::string volume;
   std::string source;
   std::string destination;
+  bool is_writable = true;
 
   bool is_anonymous() const;
 };
@@ -30,6 +31,9 @@ struct ListedContainer {
   std::string project;
   std::string service;
   std::filesystem::path project_directory;
+  // The paths that Compose has read, and those of its --env-file, with commas between them.
+  std::string definition_files;
+  std::string env_files;
   // Of `docker compose run`.
   bool is_one_off = false;
   // Also if it is paused, or about to be restarted.
@@ -57,6 +61,7 @@ struct Container : ListedContainer {
   std::chrono::seconds stop_timeout{0};
   // Other machines can reach it.
   bool is_exposed = false;
+  std::vector<std::string> networks;
 };
 
 Result<std::vector<ListedContainer>> list_containers();

@@ -81,9 +81,15 @@ Result<DockerVolume> DockerVolume::find(const std::string& name,
   if (json_text(*json, "Driver") != "local") return volume;
   const JsonTree& options = json_field(*json, "Options");
   const std::filesystem::path device = json_text(options, "device");
+  volume.bound_path = path_bound_by(options);
   if (options.empty()) volume.kind = Kind::ordinary;
   if (device.is_absolute() && leads_into(device, directory)) volume.kind = Kind::replicated;
   return volume;
+}
+
+std::string path_bound_by(const JsonTree& options) {
+  const std::string device = json_text(options, "device");
+  return json_text(options, "o").contains("bind") && device.starts_with('/') ? device : "";
 }
 
 std::unexpected<Error> volume_in_the_way(const std::string& name) {

@@ -29,7 +29,12 @@ struct DockerVolume {
   std::string project = {};
   // Where an ordinary one has its files, and where Docker mounts any other.
   std::filesystem::path files = {};
+  // Empty unless its options bind a directory of this machine.
+  std::string bound_path = {};
 };
+
+// The same for the options of the driver `local`.
+std::string path_bound_by(const JsonTree& options);
 
 // The error for one that is in the way of a replicated one.
 std::unexpected<Error> volume_in_the_way(const std::string& name);

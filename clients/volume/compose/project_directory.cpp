@@ -1,6 +1,10 @@
 #include "clients/volume/compose/project_directory.hpp"
 
+#include <pwd.h>
+
 #include <algorithm>
+#include <array>
+#include <cstdlib>
 #include <sstream>
 
 #include "clients/child/child_program.hpp"
@@ -27,8 +31,37 @@ std::vector<std::string> docker_command(std::vector<std::string> words) {
   return words;
 }
 
-ServiceDefinition service_definition_in(const JsonTree& json) {
+std::vector<ContainerMount> mounts_defined_in(const JsonTree& service, const JsonTree& project) {
+  std::vector<ContainerMount> mounts;
+  const auto top_entry = [&project](const char* section, const JsonTree& mount) {
+    return json_field(json_field(project, section), json_text(mount, "source").c_str());
+  };
+  for (const JsonTree& each : json_field(service, "volumes")) {
+    const std::string type = json_text(each, "type");
+    ContainerMount mount{
+        .volume = type == "volume" ? json_text(top_entry("volumes", each), "name") : "",
+        .source = type == "bind" ? unescaped_dollars(json_text(each, "source")) : "",
+        .destination = unescaped_dollars(json_text(each, "target")),
+        .is_writable = json_field(each, "read_only") != true};
+    if (!mount.volume.empty() || !mount.source.empty()) mounts.push_back(std::move(mount));
+  }
+  for (const auto& [section, base] : {std::pair("secrets", "/run/secrets"), {"configs", "/"}}) {
+    for (const JsonTree& each : json_field(service, section)) {
+      const std::string file = json_text(top_entry(section, each), "file");
+      const std::string target = json_text(each, each.contains("target") ? "target" : "source");
+      if (file.empty()) continue;
+      mounts.push_back({.volume = {},
+                        .source = unescaped_dollars(file),
+                        .destination = std::filesystem::path(base) / target,
+                        .is_writable = false});
+    }
+  }
+  return mounts;
+}
+
+ServiceDefinition service_definition_in(const JsonTree& json, const JsonTree& project) {
   ServiceDefinition service;
+  service.mounts = mounts_defined_in(json, project);
   service.image = json_text(json, "image");
   service.has_build = !json_field(json, "build").is_null();
   for (const JsonTree& mount : json_field(json, "volumes")) {
@@ -60,6 +93,25 @@ bool is_kept_by_docker(const JsonTree& volume) {
 
 }  // namespace
 
+std::string unescaped_dollars(std::string text) {
+  for (std::size_t at = text.find("$$"); at != std::string::npos; at = text.find("$$", at + 1))
+    text.erase(at, 1);
+  return text;
+}
+
+std::string normal_path_text(const std::filesystem::path& path) {
+  return (path / "").lexically_normal().parent_path();
+}
+
+std::filesystem::path home_of_root() {
+  constexpr std::size_t kMaxEntryBytes = 4'096;
+  std::array<char, kMaxEntryBytes> buffer{};
+  passwd entry{};
+  passwd* found = nullptr;
+  ::getpwuid_r(0, &entry, buffer.data(), buffer.size(), &found);
+  return found != nullptr ? entry.pw_dir : "/root";
+}
+
 Result<void> check_compose_version() {
   const std::string needed = "--compose requires Docker with Compose " +
                              std::to_string(kOldestCompose.first) + "." +
@@ -82,17 +134,40 @@ Result<void> check_compose_version() {
   return fail(ErrorCode::precondition_failed, needed + ", but this machine has " + text + ".");
 }
 
+ProjectDirectory ProjectDirectory::as_in_service() const {
+  ProjectDirectory copy = *this;
+  copy.environment_ = {"-i", "HOME=" + home_of_root().string(), "USER=root", "LOGNAME=root"};
+  // These find Docker and Compose, or are the same for the whole machine.
+  for (const char* name : {"PATH", "DOCKER_CONFIG", "LANG"}) {
+    if (const char* const value = std::getenv(name))
+      copy.environment_.push_back(std::string(name) + "=" + value);
+  }
+  return copy;
+}
+
+ProjectDirectory ProjectDirectory::with_variable(std::string assignment) const {
+  ProjectDirectory copy = *this;
+  copy.environment_.push_back(std::move(assignment));
+  return copy;
+}
+
 Result<std::string> ProjectDirectory::run(std::vector<std::string> words,
                                           const std::string& input) const {
   words.insert(words.begin(), {"sh", "-c", R"(cd "$0" && exec "$@")", path_});
+  if (!environment_.empty()) {
+    words.insert(words.begin(), environment_.begin(), environment_.end());
+    words.insert(words.begin(), "env");
+  }
   return child::run_program({.words = std::move(words),
                              .input = input,
                              .time = kMaxComposeTime,
                              .is_unwanted = is_unwanted_});
 }
 
-Result<JsonTree> ProjectDirectory::resolve(std::vector<std::string> words) const {
+Result<JsonTree> ProjectDirectory::resolve(std::vector<std::string> words,
+                                           const std::vector<std::string>& arguments) const {
   words.insert(words.end(), {"config", "--format", "json"});
+  words.insert(words.end(), arguments.begin(), arguments.end());
   const Result<std::string> printed = run(docker_command(std::move(words)));
   if (!printed) return fail(printed);
   return JsonTree::parse(*printed, nullptr, false);
@@ -109,7 +184,7 @@ Result<ProjectDefinition> ProjectDirectory::load_definition() const {
   project.whole = std::move(*active);
   project.name = json_text(project.whole, "name");
   for (const auto& [name, service] : json_field(project.whole, "services").items())
-    project.services[name] = service_definition_in(service);
+    project.services[name] = service_definition_in(service, project.whole);
   if (project.name.empty() || project.services.empty())
     return fail(ErrorCode::io_error,
                 "`docker compose config` shows no service in " + path_.string() + ".");

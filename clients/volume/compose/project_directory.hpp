@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "clients/volume/compose/docker_api.hpp"
+#include "clients/volume/compose/containers.hpp"
 
 namespace quorate::volume {
 
@@ -23,6 +23,8 @@ struct ServiceDefinition {
   // The paths in the container at which it mounts anything, and those with an anonymous volume.
   std::set<std::string> targets;
   std::set<std::string> anonymous_targets;
+  // Its binds and named volumes, with the files of its secrets and configs.
+  std::vector<ContainerMount> mounts;
 };
 
 // A project, as `docker compose config` resolves it.
@@ -33,6 +35,12 @@ struct ProjectDefinition {
   std::map<std::string, std::string> volumes;
   JsonTree whole;
 };
+
+// `docker compose config` doubles each dollar sign.
+std::string unescaped_dollars(std::string text);
+// Without dots, and without a slash at its end.
+std::string normal_path_text(const std::filesystem::path& path);
+std::filesystem::path home_of_root();
 
 // Error: precondition_failed, if Compose is missing or too old.
 Result<void> check_compose_version();
@@ -45,7 +53,15 @@ class ProjectDirectory {
 
   const std::filesystem::path& path() const { return path_; }
 
+  // Its programs get the variables that systemd gives a host, in place of this process's.
+  ProjectDirectory as_in_service() const;
+  // They get this NAME=VALUE too.
+  ProjectDirectory with_variable(std::string assignment) const;
+
   Result<ProjectDefinition> load_definition() const;
+  // Runs Docker with the words, `config` and the arguments.
+  Result<JsonTree> resolve(std::vector<std::string> words,
+                           const std::vector<std::string>& arguments = {}) const;
   // Changes when a file with one of the usual names does. Empty if it cannot tell.
   std::string stamp_of_definition() const;
   // Unless `definition` is empty, it takes the place of the project's files.
@@ -63,11 +79,11 @@ class ProjectDirectory {
 
  private:
   Result<std::string> run(std::vector<std::string> words, const std::string& input = {}) const;
-  // Appends `config` to the words.
-  Result<JsonTree> resolve(std::vector<std::string> words) const;
 
   const std::filesystem::path path_;
   const std::function<bool()> is_unwanted_;
+  // The arguments of `env`. Usually empty.
+  std::vector<std::string> environment_;
 };
 
 }  // namespace quorate::volume

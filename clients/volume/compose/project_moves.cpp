@@ -5,9 +5,14 @@
 
 #include <algorithm>
 
+#include "clients/volume/compose/accepted_outside.hpp"
 #include "clients/volume/compose/container_watch.hpp"
+#include "clients/volume/compose/import_proof.hpp"
 #include "clients/volume/compose/named_volumes.hpp"
+#include "clients/volume/compose/project_hazards.hpp"
 #include "clients/volume/compose/project_images.hpp"
+#include "clients/volume/compose/project_readiness.hpp"
+#include "clients/volume/compose/same_arguments.hpp"
 #include "clients/volume/copy/originals.hpp"
 #include "clients/volume/copy/source_tree.hpp"
 #include "clients/volume/host/path_checks.hpp"
@@ -192,20 +197,32 @@ Result<void> remove_leftovers_of_host(const std::filesystem::path& directory) {
 
 }  // namespace
 
-Result<void> gather_project(const std::filesystem::path& path, const ComposeOptions& options,
+Result<void> gather_project(const std::filesystem::path& path, const HostOptions& host,
+                            const ComposeOptions& options,
                             const std::function<Result<void>()>& claim) {
-  const ProjectDirectory directory(path);
-  const Result<ProjectDefinition> project = directory.load_definition();
+  if (auto usable = check_docker_and_compose(); !usable) return usable;
+  if (auto covered = check_relay_covers_networks(host); !covered) return covered;
+  const ProjectDirectory directory = ProjectDirectory(path).as_in_service();
+  const Result<ProjectDefinition> project = load_for_import(directory);
   if (!project) return fail(project);
   const Result<std::vector<Container>> containers = check_project_rests(*project, path);
   if (!containers) return fail(containers);
+  if (auto whole = check_no_commits_are_left(directory, *project, *containers, options); !whole)
+    return whole;
   if (!options.discards_anonymous_volumes) {
     if (auto named = check_no_anonymous_volumes(*project); !named) return named;
   }
+  if (auto same = check_same_arguments(directory, &*project, *containers); !same) return same;
   if (auto all = check_no_data_is_left(*project, *containers, path, options); !all) return all;
+  if (auto safe = check_project_survives(directory, *project, *containers, options); !safe)
+    return safe;
   const Result<std::vector<DockerVolume>> ordinary = check_volumes_can_move(*project, path);
   if (!ordinary) return fail(ordinary);
-  if (auto scanned = SourceTree::scan(path); !scanned) return fail(scanned);
+  const Result<SourceTree> source = SourceTree::scan(path);
+  const Result<LinkRules> rules =
+      source ? link_rules_of_project(directory, host, options) : fail(source);
+  if (!rules) return fail(rules);
+  if (auto inside = check_outside_links(*source, *rules); !inside) return inside;
   const Result<ProjectRecord> record = record_at_rest(directory, *project, *containers);
   if (!record) return fail(record);
   if (auto claimed = claim(); !claimed) return claimed;
@@ -217,6 +234,7 @@ Result<void> gather_project(const std::filesystem::path& path, const ComposeOpti
     if (auto copied = copy_docker_volume(volume, copy); !copied) return copied;
   }
   if (auto rested = check_has_rested(*project, path, *containers); !rested) return rested;
+  if (auto kept = keep_accepted_outside(directory, options.accepted_outside); !kept) return kept;
   if (auto written = directory.replace_file(kProjectRecordName, record->text()); !written)
     return written;
   for (const Container& container : *containers) {

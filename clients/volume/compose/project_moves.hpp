@@ -14,7 +14,8 @@ namespace quorate::volume {
 // Before the directory is imported: moves the files of the named volumes into it, removes the
 // stopped containers, and records the images. It changes nothing until all checks have passed,
 // and `claim` has succeeded.
-Result<void> gather_project(const std::filesystem::path& directory, const ComposeOptions& options,
+Result<void> gather_project(const std::filesystem::path& directory, const HostOptions& host,
+                            const ComposeOptions& options,
                             const std::function<Result<void>()>& claim);
 
 // Removes the containers and the Docker volumes that a host has left. If the directory has the

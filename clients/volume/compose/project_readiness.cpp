@@ -3,6 +3,8 @@
 #include <spdlog/spdlog.h>
 #include <unistd.h>
 
+#include <algorithm>
+
 #include "clients/volume/compose/container_watch.hpp"
 #include "clients/volume/compose/named_volumes.hpp"
 #include "clients/volume/compose/project_images.hpp"
@@ -19,7 +21,33 @@ std::unexpected<Error> machine_lacks(const std::string& what) {
 
 }  // namespace
 
+Result<std::string> describe_foreign_docker() {
+  const Result<JsonTree> version = ask_docker({.path = "/version"});
+  const Result<JsonTree> info = version ? ask_docker({.path = "/info"}) : version;
+  if (!info) return fail(info);
+  const auto refusal = [](const std::string& what) {
+    return "--compose requires Docker Engine as a system service, but this machine has " + what +
+           ". Install Docker Engine from your distribution or from Docker, and run the project "
+           "with that.";
+  };
+  if (std::ranges::any_of(json_field(*version, "Components"), [](const JsonTree& each) {
+        return json_text(each, "Name").starts_with("Podman");
+      }))
+    return refusal("Podman, whose containers cannot all be stopped when the lease ends");
+  if (std::ranges::any_of(json_field(*info, "SecurityOptions"),
+                          [](const JsonTree& each) { return each == "name=rootless"; }))
+    return refusal("rootless Docker, which does not see the volume's mount");
+  if (json_text(*info, "DockerRootDir").starts_with("/var/snap/") ||
+      json_text(*info, "OperatingSystem").starts_with("Ubuntu Core"))
+    return refusal("Snap's Docker, which does not see the volume's mount");
+  if (json_text(*info, "OperatingSystem") == "Docker Desktop")
+    return refusal("Docker Desktop, whose containers run in a virtual machine");
+  return std::string();
+}
+
 Result<void> check_docker_and_compose() {
+  if (const Result<std::string> foreign = describe_foreign_docker(); foreign && !foreign->empty())
+    return fail(ErrorCode::precondition_failed, *foreign);
   if (auto recent = check_compose_version(); !recent) return recent;
   const Result<JsonTree> info = ask_docker({.path = "/info"});
   if (!info) return fail(info);

@@ -9,6 +9,9 @@
 
 namespace quorate::volume {
 
+// Returns why this machine's daemon cannot run a project safely, such as that it is Podman, or else
+// an empty text. Errors: those of Docker.
+Result<std::string> describe_foreign_docker();
 // Errors: precondition_failed, for a Docker that cannot be fenced, or without a recent Compose; and
 // those of Docker.
 Result<void> check_docker_and_compose();

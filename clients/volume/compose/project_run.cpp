@@ -87,7 +87,9 @@ void ProjectRun::end_job(const Result<void>& result) {
     has_bad_files_ = result.error().code == ErrorCode::corrupt;
     note_failure(Phase::down, result.error().message, EXIT_FAILURE);
   } else if (phase_ == Phase::creating) {
-    admission_.adopt(setup_.project());
+    // A project that the user is writing for the first time has nothing to take over.
+    const bool is_new = has_bad_files_ && setup_.project().record.name.empty();
+    admission_.adopt(setup_.project(), !std::exchange(has_adopted_, true) && !is_new);
     note_ = setup_.project().note;
     phase_ = Phase::created;
   } else {
@@ -131,6 +133,8 @@ void ProjectRun::supervise(const DockerNews& news) {
     const HealthRecord checks = health_->record();
     project.state = checks.state();
     if (project.state != RunState::running) project.problem = health_->failure();
+    if (project.state == RunState::unhealthy)
+      project.problem.insert(0, "It fails its health checks. ");
     if (checks.is_unhealthy())
       std::ranges::copy_if(
           containers_, std::back_inserter(project.failed),
@@ -140,6 +144,7 @@ void ProjectRun::supervise(const DockerNews& news) {
     admission_.expect(*edited);
     watch_.wake();
   }
+  admission_.hazards().look(containers_);
   judged_state_ = project.state;
   if (project.failed.empty()) {
     const std::string& remark = definition_.problem().empty() ? note_ : definition_.problem();
@@ -150,6 +155,10 @@ void ProjectRun::supervise(const DockerNews& news) {
     const bool was_tended = std::exchange(is_tended_by_user_, project.is_tended_by_user);
     if ((is_tended_by_user_ && !was_tended) || now - sound_since_ >= FailureStreak::kLongestPause)
       status_.failures = {};
+    // Nodes of every release fail the status for this state, and quote the problem.
+    if (const std::string& hazard = admission_.hazards().problem();
+        project.state == RunState::running && !hazard.empty())
+      return report(RunState::unhealthy, hazard);
     report(project.state, project.problem.empty() ? remark : project.problem);
   } else if (phase_ == Phase::running) {
     // Only Compose starts the services that wait for the failed one.

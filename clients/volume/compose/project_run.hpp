@@ -86,6 +86,7 @@ class ProjectRun {
   // The fault is in the volume's files, so another host would fare no better.
   bool has_bad_files_ = false;
   bool is_leaving_ = false;
+  bool has_adopted_ = false;
   std::string note_;
   std::string last_failure_;
   SteadyTime retry_at_;

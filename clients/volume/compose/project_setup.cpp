@@ -5,6 +5,7 @@
 
 #include <ranges>
 
+#include "clients/volume/compose/accepted_outside.hpp"
 #include "clients/volume/compose/project_images.hpp"
 #include "clients/volume/compose/project_readiness.hpp"
 
@@ -19,6 +20,8 @@ Result<void> ProjectSetup::create(const ProjectDirectory& directory) {
   }
   const ProjectDefinition& definition = project_.definition;
   if (auto able = check_machine(); !able) return able;
+  if (auto kept = keep_accepted_outside(directory, options_.accepted_outside); !kept)
+    spdlog::warn("Cannot store --accept-outside in the volume. {}", kept.error().message);
   if (!has_cleared_) {
     if (auto cleared = clear_former_ownership(directory); !cleared) return cleared;
     has_cleared_ = true;

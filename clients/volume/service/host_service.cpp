@@ -6,7 +6,9 @@
 #include <iostream>
 
 #include "clients/volume/address/floating_address.hpp"
+#include "clients/volume/compose/accepted_outside.hpp"
 #include "clients/volume/copy/directory_import.hpp"
+#include "clients/volume/copy/originals.hpp"
 #include "clients/volume/host/directory_guard.hpp"
 #include "clients/volume/host/host_preparation.hpp"
 #include "clients/volume/host/path_checks.hpp"
@@ -65,7 +67,8 @@ UnitSettings unit_settings_of(const HostOptions& options,
 }  // namespace
 
 Result<void> install_host_service(ApiClient& server, HostOptions options,
-                                  const std::vector<std::string>& arguments, bool runs_containers) {
+                                  const std::vector<std::string>& arguments,
+                                  const ComposeOptions* compose) {
   const HostUnit unit(options.name);
   if (auto available = unit.check_available(); !available) return available;
   if (options.directory.native().contains('\n'))
@@ -79,7 +82,7 @@ Result<void> install_host_service(ApiClient& server, HostOptions options,
       !checked)
     return checked;
   UnitSettings settings = unit_settings_of(options, arguments);
-  settings.precedes_docker = runs_containers;
+  settings.precedes_docker = compose != nullptr;
   if (unit.runs_with(settings)) {
     std::cout << "The service " << unit.name() << " runs with these options already.\n";
     return {};
@@ -87,6 +90,11 @@ Result<void> install_host_service(ApiClient& server, HostOptions options,
   if (auto free = check_cluster_and_address(server, options); !free) return free;
   if (!installed) {
     if (auto taken = take_directory(server, options); !taken) return taken;
+  } else if (compose != nullptr && is_mount_root(options.directory) &&
+             has_files(options.directory).value_or(false)) {
+    // The restart gives the volume to another host, which lacks the new options.
+    const ProjectDirectory directory(options.directory);
+    if (auto kept = keep_accepted_outside(directory, compose->accepted_outside); !kept) return kept;
   }
   const Result<HostLogin> login = create_host_login(server, options.name);
   if (!login) return fail(login);
