@@ -234,14 +234,13 @@ void add_basic_settings(std::vector<Setting>& settings) {
        .documentation =
            "What a write needs in a new cluster: a majority of the nodes, or every one. An "
            "existing cluster keeps its mode; PUT /v1/cluster/mode switches it. With --engine "
-           "postgres, it counts PostgreSQL's servers; if it is not given, PostgreSQL's own "
-           "settings decide.",
+           "postgres, it counts PostgreSQL's servers; a single one has no mode by default.",
        .default_text = "quorum",
        .apply = apply_mode});
   Setting servers = count(
       "db-servers", group, kMostDatabaseServers,
       [](ServeConfig& c) -> auto& { return c.database_servers; },
-      "With --engine postgres and --mode: how many servers PostgreSQL has, including the leader. "
+      "With --engine postgres: how many servers PostgreSQL has, including the leader. "
       "By default, as many as --db names.");
   servers.default_text = {};
   settings.push_back(std::move(servers));

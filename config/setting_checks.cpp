@@ -272,8 +272,7 @@ std::vector<std::string> find_ignored(const ServeConfig& config, const GivenSett
   check(config.cluster.member.id.empty(), "without --node-id",
         {"peer-advertise", "peer-cert", "peer-key", "peer-ca"});
   check(!config.cluster.dual_write_degrade, "without --dual-write-degrade", {"degrade-after-ms"});
-  check(!is_on_server(config) || !given.contains("mode"), "without --engine postgres and --mode",
-        {"db-servers"});
+  check(!is_on_server(config), "without --engine postgres", {"db-servers"});
   for (const Setting& setting : serve_settings()) {
     constexpr std::array<std::string_view, 3> kOwn{"cluster-id", "dual-write-degrade",
                                                    "reader-threads"};

@@ -80,7 +80,8 @@ class PostgresReplication final : public ReplicationView {
     if (!service_.has_log) {
       return fail(ErrorCode::malformed_request,
                   "--mode needs pg_current_wal_flush_lsn() and pg_walfile_name(), which this "
-                  "database lacks or denies to the login. Grant them, or leave out --mode.");
+                  "database lacks or denies to the login. Grant them, or leave out "
+                  "--mode and give --db-servers 1.");
     }
     Replication replication;
     LeaderSettings settings;

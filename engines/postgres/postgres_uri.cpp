@@ -3,12 +3,29 @@
 #include <libpq-fe.h>
 
 #include <algorithm>
+#include <array>
 #include <cctype>
 #include <cstdlib>
 #include <memory>
 
 namespace quorate {
 namespace {
+
+using ConnectionOptions = std::unique_ptr<PQconninfoOption, decltype(&PQconninfoFree)>;
+
+bool has_item_for_each_host(std::string_view keyword) {
+  return keyword == "host" || keyword == "hostaddr" || keyword == "port";
+}
+
+// Returns the URI's options, completed by its service file and the environment, or null. libpq
+// tells those only of a connection. The invalid option ends this one before it uses the network.
+ConnectionOptions effective_options(const std::string& uri) {
+  const std::array<const char*, 3> names{"dbname", "sslmode", nullptr};
+  const std::array<const char*, 3> values{uri.c_str(), "invalid", nullptr};
+  const std::unique_ptr<PGconn, decltype(&PQfinish)> unused(
+      PQconnectStartParams(names.data(), values.data(), 1), &PQfinish);
+  return {PQconninfo(unused.get()), &PQconninfoFree};
+}
 
 // Returns the item at this place of a list with commas; the only one if there are no others.
 std::string item_at(const std::string& list, std::size_t place) {
@@ -47,8 +64,7 @@ std::vector<std::string> split_options(std::string_view options) {
 
 Result<PostgresUri> PostgresUri::parse(const std::string& uri) {
   char* problem = nullptr;
-  const std::unique_ptr<PQconninfoOption, decltype(&PQconninfoFree)> options(
-      PQconninfoParse(uri.c_str(), &problem), &PQconninfoFree);
+  const ConnectionOptions options(PQconninfoParse(uri.c_str(), &problem), &PQconninfoFree);
   if (!options) {
     PQfreemem(problem);
     return fail(
@@ -59,6 +75,13 @@ Result<PostgresUri> PostgresUri::parse(const std::string& uri) {
   PostgresUri parsed;
   for (const PQconninfoOption* option = options.get(); option->keyword != nullptr; ++option) {
     if (option->val != nullptr) parsed.values_.emplace_back(option->keyword, option->val);
+  }
+  const ConnectionOptions effective = effective_options(uri);
+  if (!effective) throw std::bad_alloc();
+  for (const PQconninfoOption* option = effective.get(); option->keyword != nullptr; ++option) {
+    if (option->val != nullptr && has_item_for_each_host(option->keyword) &&
+        !parsed.find(option->keyword))
+      parsed.values_.emplace_back(option->keyword, option->val);
   }
   return parsed;
 }
@@ -85,7 +108,7 @@ std::string PostgresUri::options() const {
 std::string PostgresUri::with(const std::string& options, std::optional<std::size_t> place) const {
   std::string text;
   for (const auto& [name, value] : values_) {
-    const bool is_list = name == "host" || name == "hostaddr" || name == "port";
+    const bool is_list = has_item_for_each_host(name);
     if (name != "options")
       append_keyword(text, name, place && is_list ? item_at(value, *place) : value);
   }

@@ -14,7 +14,8 @@ namespace quorate {
 
 class PostgresUri {
  public:
-  // Error: malformed_request.
+  // Hosts and ports that the URI leaves out come from its service file or the environment, as in
+  // libpq. Error: malformed_request.
   static Result<PostgresUri> parse(const std::string& uri);
 
   std::size_t hosts() const;

@@ -30,9 +30,9 @@
 #include "server/backup/writing/roster_keeper.hpp"
 #include "server/cli/cli.hpp"
 #include "server/cli/file_limit.hpp"
+#include "server/cli/shared_database.hpp"
 #include "server/cluster/cluster_member.hpp"
 #include "server/cluster/embedded_cluster.hpp"
-#include "server/cluster/shared_cluster.hpp"
 #include "server/diff/diff_workers.hpp"
 #include "server/health/health_notifier.hpp"
 #include "server/history/webhooks/webhook_target.hpp"
@@ -151,12 +151,8 @@ class ShutdownWatchdog {
 Result<std::unique_ptr<RunningCluster>> open_cluster(const LoadedConfig& loaded,
                                                      const MemberServices& member_services) {
   const ClusterConfig& config = loaded.config.cluster;
-  if (const auto engine = find_shared_engine(config.engine)) {
-    return SharedCluster::open(config, *engine,
-                               {.has_mode = loaded.given.contains("mode"),
-                                .servers = loaded.config.database_servers,
-                                .must_stop = is_ending_signal_pending});
-  }
+  if (const auto engine = find_shared_engine(config.engine))
+    return open_shared_database(loaded, *engine, is_ending_signal_pending);
   if (config.member.id.empty()) return EmbeddedCluster::open(config);
   return ClusterMember::open(config, member_services);
 }

@@ -14,6 +14,8 @@ import pytest
 from conftest import POSTGRES, Server, assert_problem
 
 pytestmark = pytest.mark.skipif(POSTGRES is None, reason="QUORATE_TEST_POSTGRES names no server")
+# These leaders continue without a standby, which quorum would refuse.
+WITHOUT_MODE = ("--engine", "postgres", "--db-servers", "1")
 
 
 class Machine:
@@ -62,7 +64,7 @@ def test_a_former_leader_that_comes_back_is_refused(machines, tmp_path):
     old, new = machines
     old.run("initdb", "-D", old.folder / "data", "-A", "trust", "-U", "postgres", "--no-sync")
     old.start()
-    server = Server(tmp_path, "--engine", "postgres", "--db", f"postgresql://postgres@{new.host},{old.host}/postgres").start()
+    server = Server(tmp_path, *WITHOUT_MODE, "--db", f"postgresql://postgres@{new.host},{old.host}/postgres").start()
     server.must_write("CREATE TABLE t (a INTEGER)")
     new.run("pg_basebackup", "-h", old.folder, "-U", "postgres", "-D", new.folder / "data", "-R", "-X", "stream", "-c", "fast")
     new.start()
@@ -87,7 +89,7 @@ def serve_leader_and_standby(old, new, folder):
     old.start()
     new.run("pg_basebackup", "-h", old.folder, "-U", "postgres", "-D", new.folder / "data", "-R", "-X", "stream", "-c", "fast")
     new.start()
-    return Server(folder, "--engine", "postgres", "--db", f"postgresql://postgres@{old.host},{new.host}/postgres").start()
+    return Server(folder, *WITHOUT_MODE, "--db", f"postgresql://postgres@{old.host},{new.host}/postgres").start()
 
 
 def test_whoever_was_idle_goes_to_the_new_leader(machines, tmp_path):

@@ -123,7 +123,7 @@ def test_one_stopped_standby_stops_only_dual_write(three, serve):
 
 def test_quorum_needs_a_standby_whatever_postgresql_is_told(three, serve):
     """Patroni switches synchronous replication off when no standby is left."""
-    quorum, plain = serve("quorum"), serve(None)
+    quorum, plain = serve("quorum"), serve(None, "--db-servers", "1")
     with stopped(three, *three[1:]):
         assert "quorum needs 2 of the 3 servers" in refusal(quorum)
         set_standby_names(three[0], "")
@@ -134,6 +134,33 @@ def test_quorum_needs_a_standby_whatever_postgresql_is_told(three, serve):
         finally:
             set_standby_names(three[0], "ANY 1 (*)")
     assert insert(quorum, next(ids), **PATIENT).status_code == 200
+
+
+def test_several_hosts_mean_quorum_in_any_spelling(three, serve, tmp_path):
+    folders = ",".join(str(machine.folder) for machine in three)
+    (tmp_path / "services").write_text(f"[shop]\nhost={folders}\n")
+    hostless, services = "postgresql://postgres@/postgres", {"PGSERVICEFILE": str(tmp_path / "services")}
+    servers = [
+        serve(None),
+        serve(None, uri=uri_of(*three).replace(",", "%2C")),
+        serve(None, uri=f"{hostless}?host={folders}"),
+        serve(None, uri=hostless, environment={"PGHOST": folders}),
+        serve(None, uri=f"{hostless}?service=shop", environment=services),
+        serve(None, uri=hostless, environment={**services, "PGSERVICE": "shop"}),
+        serve(None, "--db-servers", "3", uri=uri_of(three[0])),
+    ]
+    for server in servers:
+        receipt = insert(server, next(ids), **PATIENT).json()
+        assert receipt["mode"] == "quorum" and len(receipt["nodes"]["committed"]) > 1
+    single = serve(None, uri=uri_of(three[0]), environment={"PGHOST": folders})
+    with stopped(three, *three[1:]):
+        set_standby_names(three[0], "")
+        try:
+            for server in servers:
+                assert "quorum needs 2 of the 3 servers" in refusal(server)
+            assert insert(single, next(ids), **PATIENT).status_code == 200
+        finally:
+            set_standby_names(three[0], "ANY 1 (*)")
 
 
 @pytest.mark.parametrize("paused", [1, 2], ids=["after the commit", "during the commit"])

@@ -98,7 +98,7 @@ def without_index(operation):
 def main(arguments=None):
     parser = argparse.ArgumentParser(prog="tests.chaos.postgres", description=__doc__)
     parser.add_argument("--kills", type=int, default=50)
-    parser.add_argument("--mode", choices=("quorum", "dual_write"), help="by default, PostgreSQL's settings decide")
+    parser.add_argument("--mode", choices=("quorum", "dual_write"), help="by default, quorum")
     parser.add_argument("--shards", choices=("citus", "postgres_fdw"),
                         help="kill a coordinator and two workers instead, of the PostgreSQL in QUORATE_POSTGRES_PROGRAMS")
     parser.add_argument("--seed", type=int, default=random.SystemRandom().randrange(1 << 32))

@@ -12,7 +12,7 @@ from . import postgres
 from .client import ask
 
 
-@pytest.mark.parametrize("flags", [[], ["--mode", "dual_write"]], ids=["no mode", "dual_write"])
+@pytest.mark.parametrize("flags", [[], ["--mode", "dual_write"]], ids=["quorum", "dual_write"])
 def test_the_leader_of_postgresql_can_die(flags):
     assert postgres.main(["--kills", "1", "--seed", "6", *flags]) == 0
 
