@@ -9399,14 +9399,12 @@ components:
           type: array
           items:
             $ref: '#/components/schemas/SettingRemark'
-          description: |
-            A node's own value differs from the cluster's, or, without one, from another data node's. Or it has another
-            directory at the path of `backup-to`.
+          description: A node's own value differs from the cluster's, or, without one, from another data node's.
         problems:
           type: array
           items:
             $ref: '#/components/schemas/SettingRemark'
-          description: A node cannot put a setting into effect.
+          description: A node cannot put a setting into effect, or has another directory for backups than the others.
     SettingRemark:
       type: object
       description: A remark about one setting on one node.

@@ -9,9 +9,8 @@ void add_backup_settings(std::vector<Setting>& settings) {
   settings.push_back(text(
       "backup-to", group, "DIR|URL", [](ServeConfig& c) -> auto& { return c.backup.to; },
       "Where to keep backups, from which `quorate restore` can go back to any point in time: a "
-      "directory, "
-      "best on another machine's disk, or s3://BUCKET/PREFIX, with credentials where Amazon's "
-      "tools look for them. The leader writes, so every data node needs access."));
+      "directory, best on another machine's disk, or s3://BUCKET/PREFIX, with credentials where "
+      "Amazon's tools look for them. The leader writes, so all data nodes must share it."));
   settings.push_back(text(
       "backup-key-file", group, "FILE", [](ServeConfig& c) -> auto& { return c.backup.key_file; },
       "Encrypt the backup with the key in this file, as `openssl rand -hex 32` prints one. "

@@ -326,8 +326,8 @@ HandlerResult get_metrics(const ClusterServices& services, const HttpRequest& re
                  static_cast<double>(*lacking));
   }
   append_gauge(out, "quorate_backup_split",
-               "1 if nodes have different directories at the path of the cluster's backup-to.",
-               settings.is_backup_split ? 1 : 0);
+               "1 if nodes back up to different directories or buckets.",
+               settings.backup_split.empty() ? 0 : 1);
   if (const auto failures = services.settings.applied().backup_failures())
     append_backup(out, *failures);
   co_return response;

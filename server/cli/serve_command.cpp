@@ -28,6 +28,7 @@
 #include "server/app/spare_memory.hpp"
 #include "server/backup/restoring/restore_upload.hpp"
 #include "server/backup/writing/roster_keeper.hpp"
+#include "server/cli/bootstrap_check.hpp"
 #include "server/cli/cli.hpp"
 #include "server/cli/file_limit.hpp"
 #include "server/cli/shared_database.hpp"
@@ -253,6 +254,7 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
   if (!credentials) return report(credentials.error());
   const AuditLog audit(config.audit_log);
   PeerNotes notes;
+  const bool checks_bootstrap = BootstrapCheck::applies_to(config);
   Result<std::unique_ptr<RunningCluster>> cluster =
       open_cluster(loaded, {.token_holders = token_holders,
                             .audit = audit,
@@ -314,6 +316,8 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
   }
   std::jthread roster = keep_backup_roster(**cluster, !config.backup.to.empty());
   HealthNotifier notifier(manager, services.judged());
+  BootstrapCheck bootstrap;
+  if (checks_bootstrap) bootstrap.start(process.cluster, *settings);
   wait_for_ending_signal([&] {
     manager.report_reloading();
     reload(read_config, settings->own_settings(), *settings, activities);
@@ -321,6 +325,7 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
   });
   first_admin = {};
   roster = {};
+  const Result<void> accepted = bootstrap.finish();
   // A process with all nodes has nobody to leave its clients to.
   const bool delays =
       (!config.cluster.member.id.empty() && limits.core.behaviours().delays_shutdown) ||
@@ -336,7 +341,7 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
   for (BaseSlot& slot : process.bases) slot.worker = {};
   cluster->reset();
   spdlog::info("stopped");
-  return EXIT_SUCCESS;
+  return accepted ? EXIT_SUCCESS : report(accepted.error());
 }
 
 }  // namespace quorate

@@ -36,6 +36,7 @@ void put_note(Encoder& out, const TrialVerdict& verdict) {
   out.put(verdict.id);
   put_note_texts(out, {verdict.refusal});
   out.put(static_cast<std::uint8_t>(verdict.lacks_marker));
+  put_note_texts(out, {verdict.directory_id});
 }
 
 SettingsReport get_settings_report(Decoder& in) {
@@ -66,6 +67,13 @@ SettingTrial get_setting_trial(Decoder& in) {
   return trial;
 }
 
+TrialVerdict get_trial_verdict(Decoder& in) {
+  TrialVerdict verdict{
+      .id = in.get<std::uint64_t>(), .refusal = in.get_string(), .lacks_marker = in.get_bool()};
+  if (!in.at_end()) verdict.directory_id = in.get_string();
+  return verdict;
+}
+
 }  // namespace
 
 std::string encode_setting_note(const SettingNote& note) {
@@ -83,10 +91,7 @@ std::optional<SettingNote> decode_setting_note(std::string_view bytes) {
     case 0: note = get_settings_report(in); break;
     case 1: note = SecretCopy{in.get_string()}; break;
     case 2: note = get_setting_trial(in); break;
-    case 3:
-      note = TrialVerdict{
-          .id = in.get<std::uint64_t>(), .refusal = in.get_string(), .lacks_marker = in.get_bool()};
-      break;
+    case 3: note = get_trial_verdict(in); break;
     default: in.refuse();
   }
   if (in.failed()) return std::nullopt;

@@ -30,7 +30,8 @@ struct SettingsReport {
   std::vector<SettingMistake> problems = {};
   // Members respond with a SecretCopy.
   std::vector<std::string> lacking_secrets = {};
-  // Of the directory that the cluster's backup-to names there. Empty if it is not known.
+  // Of the directory that backup-to names there, or the URL of its bucket. Empty if it is not
+  // known.
   std::string directory_id = {};
   bool operator==(const SettingsReport&) const = default;
 };
@@ -56,6 +57,8 @@ struct TrialVerdict {
   std::string refusal = {};
   // The process has another directory at that path.
   bool lacks_marker = false;
+  // Of the new backup directory, if the process would use it.
+  std::string directory_id = {};
 };
 
 using SettingNote = std::variant<SettingsReport, SecretCopy, SettingTrial, TrialVerdict>;

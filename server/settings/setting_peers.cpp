@@ -7,6 +7,7 @@
 #include "core/storage/file.hpp"
 #include "core/util/random_number.hpp"
 #include "core/util/waiting.hpp"
+#include "server/backup/stores/directory_id.hpp"
 
 namespace quorate {
 namespace {
@@ -15,12 +16,17 @@ constexpr std::size_t kMaxWaitingNotes = 64;
 constexpr std::size_t kMaxSettingNoteBytes = 1024UL * 1024;
 constexpr std::chrono::milliseconds kVerdictLookTime{10};
 
-// See SettingTrial::marker.
-std::string put_trial_marker(const SettingTrial& trial) {
+// Returns the directory that the trial would make this node back up to, or an empty text.
+std::string tried_backup_directory(const SettingTrial& trial, const LoadedConfig& own) {
   const auto target = trial.values.find(trial.name);
-  if (trial.name != "backup-to" || target == trial.values.end() || !target->second.starts_with('/'))
-    return {};
-  const std::string marker = target->second + "/write-check-" + to_text(random_number());
+  const bool is_used = trial.name == "backup-to" && target != trial.values.end() &&
+                       !own.given.contains(trial.name) && !own.config.cluster.nodes.front().witness;
+  return is_used && target->second.starts_with('/') ? target->second : "";
+}
+
+// See SettingTrial::marker. It also tells a directory from a copy of it, which has the same id.
+std::string put_trial_marker(const std::string& directory) {
+  const std::string marker = directory + "/write-check-" + to_text(random_number());
   return File(marker, O_WRONLY | O_CREAT | O_EXCL).is_open() ? marker : "";
 }
 
@@ -70,9 +76,10 @@ std::map<NodeId, TrialVerdict> SettingPeers::try_everywhere(SettingTrial trial,
                                                             const ClusterStatus& status,
                                                             std::chrono::milliseconds time,
                                                             const std::stop_token& stop) {
-  if (std::string refusal = judge(trial, stop); !refusal.empty())
-    return {{running_.config().nodes.front().id, TrialVerdict{.refusal = std::move(refusal)}}};
-  if (!node_.own().given.contains(trial.name)) trial.marker = put_trial_marker(trial);
+  const TrialVerdict own = judge(trial, stop);
+  if (!own.refusal.empty()) return {{running_.config().nodes.front().id, own}};
+  if (const std::string directory = tried_backup_directory(trial, node_.own()); !directory.empty())
+    trial.marker = put_trial_marker(directory);
   const SteadyTime deadline = SteadyTime::clock::now() + time;
   trial.id = random_number();
   {
@@ -92,17 +99,26 @@ std::map<NodeId, TrialVerdict> SettingPeers::try_everywhere(SettingTrial trial,
     return std::ssize(verdicts) >= asked || stop.stop_requested();
   });
   for (const NodeStatus& member : status.nodes) {
-    if (is_here(member.id)) verdicts[member.id] = {};
+    if (is_here(member.id)) verdicts[member.id] = own;
   }
   if (std::error_code ignored; !trial.marker.empty())
     std::filesystem::remove(trial.marker, ignored);
   return verdicts;
 }
 
-std::string SettingPeers::judge(const SettingTrial& trial, const std::stop_token& stop) const {
+TrialVerdict SettingPeers::judge(const SettingTrial& trial, const std::stop_token& stop) const {
   const auto present = running_.cluster().known_settings();
-  return node_.judge(trial, present ? present->values : ClusterSettings::Values(),
-                     running_.cluster().known_cluster_id(), stop);
+  TrialVerdict verdict{
+      .id = trial.id,
+      .refusal = node_.judge(trial, present ? present->values : ClusterSettings::Values(),
+                             running_.cluster().known_cluster_id(), stop)};
+  const std::string directory = tried_backup_directory(trial, node_.own());
+  if (!verdict.refusal.empty() || directory.empty() || running_.config().member.id.empty())
+    return verdict;
+  std::error_code absent;
+  verdict.lacks_marker = !trial.marker.empty() && !std::filesystem::exists(trial.marker, absent);
+  verdict.directory_id = find_directory_id(directory);
+  return verdict;
 }
 
 void SettingPeers::receive(const PeerHello& from, std::string_view bytes) {
@@ -136,11 +152,7 @@ void SettingPeers::receive(const PeerHello& from, std::string_view bytes) {
 
 void SettingPeers::serve(const NodeStatus& member, const SettingNote& note) {
   if (const auto* trial = std::get_if<SettingTrial>(&note)) {
-    TrialVerdict verdict{.id = trial->id, .refusal = judge(*trial, stop_.get_token())};
-    std::error_code absent;
-    verdict.lacks_marker =
-        !trial->marker.empty() && !std::filesystem::exists(trial->marker, absent);
-    notes_.send(member, encode_setting_note(verdict));
+    notes_.send(member, encode_setting_note(judge(*trial, stop_.get_token())));
   } else if (const auto* copy = std::get_if<SecretCopy>(&note)) {
     if (const auto added = node_.secrets().add(copy->text); !added)
       spdlog::warn("cannot store the file of a setting: {}", added.error().message);

@@ -37,7 +37,7 @@ class SettingPeers {
   bool is_here(const NodeId& node) const;
   void receive(const PeerHello& from, std::string_view bytes);
   void serve(const NodeStatus& member, const SettingNote& note);
-  std::string judge(const SettingTrial& trial, const std::stop_token& stop) const;
+  TrialVerdict judge(const SettingTrial& trial, const std::stop_token& stop) const;
 
   RunningCluster& running_;
   PeerNotes& notes_;

@@ -34,7 +34,8 @@ std::map<std::string, OwnSetting> shown_own_settings(const LoadedConfig& own) {
 
 Result<std::string> try_and_identify(const std::string& target, const std::stop_token& stop) {
   if (auto tried = try_backup_target(target, stop); !tried) return fail(tried);
-  return target.starts_with('/') ? find_directory_id(target) : "";
+  if (!target.starts_with("s3://")) return find_directory_id(target);
+  return target.substr(0, target.find_last_not_of('/') + 1);
 }
 
 }  // namespace
@@ -122,8 +123,7 @@ void SettingsFollower::apply(const ClusterSettings::Values& now, bool has_change
   report_.problems = std::move(resolved.problems);
   report_.lacking_secrets = std::move(resolved.lacking_secrets);
   // A process with all nodes always writes the backup, and so knows whether it can.
-  const bool watches = !report_.own.contains("backup-to") && !running_.config().member.id.empty();
-  target_ = watches ? applied_.backup_options().to : "";
+  target_ = running_.config().member.id.empty() ? "" : applied_.backup_options().to;
 }
 
 // A new machine that cannot write there must show before it leads.

@@ -50,8 +50,7 @@ class SettingsFollower {
   SettingsReport report_;
   SettingsReport published_;
   SteadyTime next_round_ = {};
-  // The cluster's backup target, if this node uses it, and what the last attempt to write there
-  // gave.
+  // This node's backup target, and what the last attempt to write there gave.
   std::string target_;
   std::string tried_target_;
   std::string target_failure_;

@@ -41,6 +41,20 @@ Result<void> check_trial_verdicts(const std::map<NodeId, TrialVerdict>& verdicts
                                                "Start, upgrade or remove it, and retry.");
 }
 
+Result<void> check_shared_directory(const std::map<NodeId, TrialVerdict>& verdicts,
+                                    const NodeId& own) {
+  const auto first = std::ranges::find_if(
+      verdicts, [](const auto& each) { return !each.second.directory_id.empty(); });
+  for (const auto& [node, verdict] : verdicts) {
+    const bool has_other_id =
+        !verdict.directory_id.empty() && verdict.directory_id != first->second.directory_id;
+    if (!verdict.lacks_marker && !has_other_id) continue;
+    return fail(ErrorCode::malformed_request,
+                describe_split_backup(node, verdict.lacks_marker ? own : first->first));
+  }
+  return {};
+}
+
 // Whether each node that runs has applied this version of the settings, and has their files.
 bool are_secrets_everywhere(const SettingPeers& peers, const ClusterStatus& cluster,
                             std::uint64_t version) {
@@ -134,6 +148,8 @@ Result<SettingsService::Warnings> SettingsService::make_change(SettingRequest wa
       is_long ? kLongTrialTime : kShortTrialTime, stop_.get_token());
   if (auto accepted = check_trial_verdicts(verdicts, *request, cluster); !accepted)
     return fail(accepted);
+  if (auto shared = check_shared_directory(verdicts, running_.config().member.id); !shared)
+    return fail(shared);
 
   const auto index = call_until_stopped<std::uint64_t>(
       stop_.get_token(), kSettingsCallTime, [&](Deadline deadline, auto done) {
@@ -172,11 +188,6 @@ SettingsService::Warnings SettingsService::await_effect(const std::string& name,
     if (const auto own = report.own.find(name); own != report.own.end())
       warnings.push_back("Node " + node.id + " keeps its own value, from " + own->second.source +
                          ".");
-    else if (verdicts.contains(node.id) && verdicts.at(node.id).lacks_marker)
-      warnings.push_back("Node " + node.id + " has another directory at this path than node " +
-                         cluster.source +
-                         ". Each will lack what is written while the other leads. Use a shared "
-                         "directory or a bucket.");
     else if (report.version < version && node.role != "witness")
       warnings.push_back("Node " + node.id + " has not applied the change yet.");
   }

@@ -39,17 +39,22 @@ void note_split_backup(SettingsStatus& status, const SettingsOverview& overview)
       overview.reports, [](const auto& each) { return !each.second.directory_id.empty(); });
   for (const auto& [node, report] : overview.reports) {
     if (report.directory_id.empty() || report.directory_id == first->second.directory_id) continue;
-    status.is_backup_split = true;
-    status.differences.push_back(
-        {.name = "backup-to",
-         .node = node,
-         .detail = "Node " + node + " has another directory for backups than node " + first->first +
-                   ". Each lacks what is written while the other leads. Use a shared directory or "
-                   "a bucket."});
+    std::string detail = describe_split_backup(node, first->first);
+    if (report.own.contains("backup-to") || first->second.own.contains("backup-to"))
+      detail += " Then remove backup-to from the nodes' own options.";
+    status.problems.push_back({.name = "backup-to", .node = node, .detail = detail});
+    status.backup_split = std::move(detail);
   }
 }
 
 }  // namespace
+
+std::string describe_split_backup(const std::string& node, const std::string& other) {
+  return "Node " + node + " has another directory for backups than node " + other +
+         ", so the latest writes would be lost with the leader's machine. Mount the same network "
+         "file system on all nodes, and run `quorate config set backup-to DIR`, or name a bucket: "
+         "s3://BUCKET/PREFIX.";
+}
 
 SettingsStatus judge_settings(const SettingsOverview& overview, const ClusterStatus& cluster) {
   SettingsStatus status{.has_backup_target = overview.values.contains("backup-to")};

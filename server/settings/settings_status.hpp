@@ -30,8 +30,8 @@ struct SettingsStatus {
   Compatibility compatibility = kNewestCompatibility;
   bool has_backup_target = false;
   bool backups_paused = false;
-  // Nodes have different directories at the path of backup-to. `differences` names them.
-  bool is_backup_split = false;
+  // One of the `problems`, if nodes back up to different directories or buckets. Otherwise empty.
+  std::string backup_split = {};
   // A node's own value differs from the cluster's, or, without one, from another data node's.
   std::vector<SettingRemark> differences = {};
   // A node cannot put a setting into effect.
@@ -39,5 +39,8 @@ struct SettingsStatus {
 };
 
 SettingsStatus judge_settings(const SettingsOverview& overview, const ClusterStatus& cluster);
+
+// Says that two nodes do not share their backup, and what to do.
+std::string describe_split_backup(const std::string& node, const std::string& other);
 
 }  // namespace quorate

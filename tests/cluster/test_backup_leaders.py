@@ -36,7 +36,7 @@ def test_a_member_whose_files_were_moved_by_copying_continues_the_backup(make_cl
     for name in ("n3", "n2"):
         write_as_leader(cluster, name)
     cluster.stop()
-    assert len(list(place.iterdir())) == 1, cluster.log_tails()
+    assert sum(each.is_dir() for each in place.iterdir()) == 1, cluster.log_tails()
     subprocess.run([BINARY, "restore", "--from", place, "--db", tmp_path / "r.db"], check=True, timeout=PATIENCE_S)
     with contextlib.closing(sqlite3.connect(tmp_path / "r.db")) as restored:
         assert restored.execute("SELECT a FROM t ORDER BY a").fetchall() == [("n1",), ("n2",), ("n3",)]
@@ -61,4 +61,4 @@ def test_a_follower_forks_a_database_from_the_backup_of_two_leaders(make_cluster
     created = follower.request("PUT", "/v1/databases/before", {"from": "shop", "at": index}, PATIENCE_S)
     assert created.status_code == 201, created.text
     assert follower.request("POST", "/db/before/v1/query", {"sql": "SELECT a FROM orders"}).json()["rows"] == [[1], [2]]
-    assert len(list(place.iterdir())) == 1, cluster.log_tails()
+    assert sum(each.is_dir() for each in place.iterdir()) == 1, cluster.log_tails()

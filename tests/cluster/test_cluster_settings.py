@@ -1,6 +1,7 @@
 """The cluster's settings reach every process, outlive all machines, and keep their secrets out of the log."""
 
 import re
+import shutil
 import subprocess
 from collections.abc import Callable
 from pathlib import Path
@@ -116,10 +117,23 @@ def test_nodes_agree_or_are_named(make_cluster: Callable[..., Cluster], tmp_path
     assert wait_until(lambda: logins() == [401] * 3, PATIENCE_S, 1)
 
     obstacle.unlink()
-    configure(first, "set", "backup-to", target)
+    refused = run(first, "config", "set", "backup-to", target)
+    assert refused.returncode == 1 and re.search("Node n2 has another directory.*s3://BUCKET", refused.stderr)
+    expect_status(third, 0, r"(?s)\A(?!.*Backup:)")
+    # A copy has the same id.
+    shutil.copytree(first.volume.path / "disk", second.volume.path / "disk", dirs_exist_ok=True)
     assert "Node n2 has another directory" in run(first, "config", "set", "backup-to", target).stderr
-    expect_status(third, 0, "Node n2 has another directory for backups than node n1")
-    assert "\nquorate_backup_split 1\n" in third.request("GET", "/metrics").text
+    (tmp_path / "shared").mkdir()
+    for node in cluster:
+        shutil.rmtree(node.volume.path / "disk")
+        (node.volume.path / "disk").symlink_to(tmp_path / "shared")
+    configure(first, "set", "backup-to", target)
+    expect_status(third, 0, "Backup: up to date")
+    third.kill()
+    obstacle.unlink()
+    third.start()
+    expect_status(first, 1, "Backup: failing.*Node n3 has another directory for backups than node n1.*s3://BUCKET")
+    assert "\nquorate_backup_split 1\n" in first.request("GET", "/metrics").text
     third.kill()
     assert "Node n3 has not confirmed" in first.request("PUT", "/v1/settings/backup-to", {"value": target}).text
     configure(first, "set", "max-statements", 1)
@@ -129,3 +143,25 @@ def test_nodes_agree_or_are_named(make_cluster: Callable[..., Cluster], tmp_path
     expect_status(first, 1, "Backup: failing.*Node n3: It cannot write to")
     assert "\nquorate_backup_unconfigured_nodes 1\n" in first.request("GET", "/metrics").text
     assert wait_until(lambda: third.write("SELECT 1", "SELECT 2").status_code == 413, PATIENCE_S)
+
+
+def test_own_backup_directories_stop_only_a_new_cluster(make_cluster: Callable[..., Cluster], tmp_path: Path) -> None:
+    def start_with_own_directories(cluster: Cluster) -> None:
+        for node in cluster:
+            cluster.start_node(node, "--backup-to", node.volume.path / "backups")
+
+    new = with_admin(make_cluster, tmp_path, size=2)
+    start_with_own_directories(new)
+    assert wait_until(lambda: any(node.exit_code == 2 for node in new), PATIENCE_S), new.log_tails()
+    assert re.search("--backup-to is refused. Node n2 has another directory.*s3://BUCKET", new.log_tails())
+
+    old = with_admin(make_cluster, tmp_path).start()
+    old.stop()
+    start_with_own_directories(old)
+    expect_status(old["n1"], 1, "Backup: failing.*Node n3 has another directory.*remove backup-to from the nodes")
+    configure(old["n1"], "set", "backup-to", tmp_path / "shared")
+    configure(old["n1"], "set", "backup-every-ms", 200)
+    old.wait_writable(old["n1"], "CREATE TABLE IF NOT EXISTS t (a)")
+    assert all(node.is_running for node in old)
+    old.stop()
+    write_and_await_backup(old.start(), old["n1"], "INSERT INTO t VALUES (1)")

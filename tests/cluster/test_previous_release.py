@@ -194,7 +194,7 @@ def test_a_backup_restores_moments_on_both_sides_of_the_switch(make_old, tmp_pat
             restart(cluster, cluster[name], BINARY)
     assert wait_until(lambda: len(list(backups.glob("*/snapshot-*"))) == 2, PATIENCE_S), cluster.log_tails()
     cluster.stop()
-    assert len(list(backups.iterdir())) == 1
+    assert sum(each.is_dir() for each in backups.iterdir()) == 1
     for rows, index in moments.items():
         database = tmp_path / f"{rows}.db"
         subprocess.run([BINARY, "restore", "--from", backups, "--to", str(index), "--db", database], check=True)

@@ -258,7 +258,8 @@ def test_each_takeover_builds_an_image_from_its_current_sources(machines, upload
 def test_a_restore_takes_back_an_upgrade(lab, machines, uploader, owner):
     uploader.close()
     for machine in machines:
-        machine.run("install -d -o quorate /mnt/backups; systemctl restart quorate; quorate node wait")
+        machine.run("install -d -o quorate /shared/backups; ln -s /shared/backups /mnt/backups")
+        machine.run("systemctl restart quorate; quorate node wait")
     owner.run(block(PAGE, "backup-to"))
     owner.wait_for("quorate status | grep 'Backup: up to date'")
     owner.wait_for("quorate volume list | grep ' running'")
