@@ -12,6 +12,7 @@
 #include "clients/cpp/client_command.hpp"
 #include "clients/mount/fuse_mount.hpp"
 #include "clients/mount/mount_cache.hpp"
+#include "common/process/logging.hpp"
 #include "common/process/service_manager.hpp"
 #include "core/util/error_reason.hpp"
 
@@ -229,7 +230,7 @@ void run_mount(ApiClient& server, MountOptions options) {
   const ServiceManager manager = ServiceManager::take_from_environment();
   // Threads of libfuse may wait in the kernel for ever, so nothing is destroyed.
   const auto exit_unless = [](const auto& result) {
-    if (!result) std::_Exit(report_failure(result.error().message));
+    if (!result) exit_at_once(report_failure(result.error().message));
   };
   const Result<std::filesystem::path> directory = prepare_empty_mount_point(options.directory);
   exit_unless(directory);
@@ -242,7 +243,7 @@ void run_mount(ApiClient& server, MountOptions options) {
   options.directory = *directory;
   options.cache = cache->path;
   MountProcess process(server, std::move(options), manager);
-  std::_Exit(process.run());
+  exit_at_once(process.run());
 }
 
 }  // namespace quorate::mount

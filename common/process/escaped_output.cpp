@@ -72,6 +72,11 @@ void escape_standard_streams() {
   std::cerr.rdbuf(errors);
 }
 
+void redirect_errors(std::streambuf& target) {
+  static auto* const errors = new EscapingBuffer(target);
+  std::cerr.rdbuf(errors);
+}
+
 bool write_unescaped(std::ostream& stream, std::string_view text) {
   auto* const buffer = dynamic_cast<EscapingBuffer*>(stream.rdbuf());
   if (buffer == nullptr)

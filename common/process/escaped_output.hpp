@@ -17,6 +17,8 @@ std::string with_controls_escaped(std::string_view text);
 // From now on, std::cout and std::cerr escape each string that they get. Call it once, before any
 // thread starts.
 void escape_standard_streams();
+// std::cerr then passes what it has escaped to this buffer, which must never be freed.
+void redirect_errors(std::streambuf& target);
 
 // For exported data and the program's own control sequences. Returns false if the stream has
 // failed.

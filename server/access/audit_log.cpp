@@ -10,6 +10,7 @@
 #include <cstring>
 
 #include "common/json/json_tree.hpp"
+#include "common/process/logging.hpp"
 
 namespace quorate {
 namespace {
@@ -47,10 +48,11 @@ void AuditLog::record(const AuditEvent& event) const {
     json["answer"] = std::move(answer);
   }
   const std::string line = to_text(json);
-  if (path_.empty()) return spdlog::info("audit {}", line);
+  if (path_.empty()) return audit_logger()->info("audit {}", line);
   if (append(path_, line + "\n")) return;
-  spdlog::error("cannot write to the audit log {}: {}; the line is: {}", path_,
-                std::strerror(errno), line);
+  const std::string cause = std::strerror(errno);
+  audit_logger()->error("cannot write to the audit log {}: {}; the line is: {}", path_, cause,
+                        line);
 }
 
 }  // namespace quorate

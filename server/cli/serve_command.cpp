@@ -142,7 +142,7 @@ class ShutdownWatchdog {
           if (!sleep_unless_stopped(stopped, time)) return;
           spdlog::warn(
               "a statement or a disk does not come to an end: exiting without waiting for it");
-          std::_Exit(EXIT_SUCCESS);
+          exit_at_once(EXIT_SUCCESS);
         }) {}
 
  private:

@@ -16,6 +16,7 @@
 #include "clients/volume/host/standby.hpp"
 #include "clients/volume/host/volume_opening.hpp"
 #include "clients/volume/link/live_hosts.hpp"
+#include "common/process/logging.hpp"
 
 namespace quorate::volume {
 namespace {
@@ -229,9 +230,9 @@ class HostProcess {
 // Threads of libfuse may wait in the kernel for ever, so nothing is destroyed.
 void run_host(ApiClient& server, HostOptions& options, Workload* workload) {
   if (auto prepared = prepare_host(server, options); !prepared)
-    std::_Exit(report_failure(prepared.error().message));
+    exit_at_once(report_failure(prepared.error().message));
   HostProcess process(server, options, workload);
-  std::_Exit(process.run());
+  exit_at_once(process.run());
 }
 
 }  // namespace quorate::volume

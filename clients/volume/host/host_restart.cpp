@@ -10,6 +10,7 @@
 
 #include "clients/child/exec_arguments.hpp"
 #include "clients/child/signal_relay.hpp"
+#include "common/process/logging.hpp"
 #include "core/storage/file.hpp"
 #include "core/util/whole_number.hpp"
 
@@ -86,6 +87,7 @@ void read_exits(std::istream& file, ExitLog& exits) {
 }  // namespace
 
 Result<void> restart_host(const HostOptions& options, const ClientOptions& client) {
+  flush_log();
   const child::SignalRelay& signals = child::SignalRelay::of_process();
   RestartHead head{.first_blocked = signals.hold_for_exec(),
                    .yields = options.yields,

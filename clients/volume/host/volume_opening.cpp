@@ -9,6 +9,7 @@
 #include "clients/volume/copy/newer_files.hpp"
 #include "clients/volume/copy/originals.hpp"
 #include "clients/volume/host/host_restart.hpp"
+#include "common/process/logging.hpp"
 #include "common/secrets/small_files.hpp"
 #include "core/util/error_reason.hpp"
 
@@ -65,7 +66,8 @@ Result<void> VolumeOpening::import_files(ApiClient& server) const {
   application_.announce("Importing " + options_.directory.string());
   const std::jthread watch = repeat_in_background([this](const std::stop_token&) {
     if (application_.poll_stop_request())
-      std::_Exit(report_failure("The import was interrupted. Run the same command to repeat it."));
+      exit_at_once(
+          report_failure("The import was interrupted. Run the same command to repeat it."));
     return fuse::Clock::now() + kOpeningPause;
   });
   return import_directory(server, import_options_of(options_));
