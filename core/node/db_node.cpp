@@ -82,8 +82,8 @@ NodeCounts DbNode::counts() const {
   return counts;
 }
 
-// A node that has just joined has old content, or none. It serves once it is a voter, because it
-// must have caught up to become one.
+// A node that has just joined has old content, or none. It serves once it is a voter, and its reads
+// then wait until their database has applied all entries before that promotion.
 bool DbNode::takes_part() const {
   return (cluster_.leads || (is_voter_ && lanes_.delivered().index() > 0)) &&
          accounts_.are_known() && !is_log_stalled();
@@ -143,14 +143,20 @@ void DbNode::on_committed(Committed committed) {
 }
 
 void DbNode::on_cluster_change() {
+  if (const auto record = catalog().cluster(); !is_voter_ && is_voter_in(record->membership))
+    reads_.require(record->main_index);
   follow_cluster();
   wake();
 }
 
+bool DbNode::is_voter_in(const Membership& membership) const {
+  const Member* self = membership.find(id());
+  return self != nullptr && self->instance == node_.instance() && self->voter;
+}
+
 void DbNode::follow_cluster() {
   const std::shared_ptr<const ClusterRecord> record = catalog().cluster();
-  const Member* self = record->membership.find(id());
-  is_voter_ = self != nullptr && self->instance == node_.instance() && self->voter;
+  is_voter_ = is_voter_in(record->membership);
   cluster_.mode = record->mode;
   lanes_.news().set_membership(record->membership);
   for (const OpenLane& lane : lanes_.table().all_open()) lane->set_mode(record->mode);
@@ -158,6 +164,8 @@ void DbNode::follow_cluster() {
 
 void DbNode::on_leadership(Leadership leadership) {
   is_elected_ = leadership.role == Role::leader;
+  // It may be elected before it knows that its promotion is committed.
+  if (is_elected_ && !is_voter_) reads_.require(leadership.term_start);
   lanes_.on_leadership(leadership, driver_.view().leader_commit);
   node_.post([this, leadership = std::move(leadership)]() mutable {
     take_leadership(std::move(leadership));

@@ -123,6 +123,7 @@ class DbNode final : public MessageReceiver,
   bool check_main_stalled();
   void on_cluster_change() override;
   void follow_cluster();
+  bool is_voter_in(const Membership& membership) const;
   std::size_t unapplied_bytes() const override { return lanes_.unapplied_bytes(); }
   std::size_t waiting_bytes() const override { return lanes_.waiting_bytes(); }
 

@@ -11,6 +11,7 @@ Index NodeReads::index_in(const Lane& lane, DatabaseId id, Index index) const {
 }
 
 void NodeReads::with_reads(DatabaseId id, Index index, std::int64_t deadline_us, Use use) {
+  index = std::max(index, floor_.load());
   auto then = [this, id, index, deadline_us, use = std::move(use)](Result<void> reached) mutable {
     if (!reached) return use(fail(reached), 0);
     auto visit = [this, id, index, use = std::move(use)](Result<Lane*> lane) mutable {
@@ -72,6 +73,7 @@ void NodeReads::stream_snapshot(DatabaseId id, const std::shared_ptr<SnapshotPip
 
 std::optional<Result<QueryResponse>> NodeReads::try_fast_query(DatabaseId id, const Query& query,
                                                                Index min_index) {
+  min_index = std::max(min_index, floor_.load());
   if (lanes_.delivered().index() < min_index || !lanes_.anchor().stall_watch().responds())
     return std::nullopt;
   const auto lane = lanes_.table().find(id, true);

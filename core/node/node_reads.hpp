@@ -4,6 +4,8 @@
 // Threads: any. All members return immediately, and work as in ReadService.
 #pragma once
 
+#include <atomic>
+
 #include "core/lanes/lanes.hpp"
 #include "core/node/consensus_driver.hpp"
 
@@ -16,6 +18,9 @@ class NodeReads {
 
   NodeReads(const NodeRuntime& node, ConsensusDriver& driver, Lanes& lanes)
       : node_(node), driver_(driver), lanes_(lanes) {}
+
+  // From now on, every read includes this index. Calls must not overlap.
+  void require(Index index) { floor_ = std::max(floor_.load(), index); }
 
   // Additional errors: those of LaneTable::visit().
   void query(DatabaseId id, Query query, Index min_index, std::int64_t deadline_us,
@@ -49,6 +54,7 @@ class NodeReads {
   const NodeRuntime& node_;
   ConsensusDriver& driver_;
   Lanes& lanes_;
+  std::atomic<Index> floor_ = 0;
 };
 
 }  // namespace quorate

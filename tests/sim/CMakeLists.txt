@@ -10,6 +10,7 @@ add_executable(quorate-sim
   lasting_faults.cpp
   main.cpp
   network.cpp
+  new_voter.cpp
   old_copies.cpp
   refusals.cpp
   restores.cpp

@@ -477,6 +477,7 @@ Summary World::run() {
   check_outcome();
   if (has_databases_) check_databases();
   if (has_databases_) check_cluster_state();
+  if (scheduler_.random.chance(500)) check_new_voter();
   summary_.events = scheduler_.events_run();
   summary_.leaders = leaders_.size();
   return summary_;

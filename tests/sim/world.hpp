@@ -366,6 +366,9 @@ class World {
   bool can_spare(const Host& lost);
   void check_stranger();
 
+  // new_voter.cpp
+  void check_new_voter();
+
   // absences.cpp
   void expect_writes(const char* when);
   void check_absence();
