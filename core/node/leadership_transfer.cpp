@@ -13,10 +13,16 @@ bool LeadershipTransfer::holds_writes() const {
 }
 
 void LeadershipTransfer::begin(NodeId to, std::int64_t deadline_us, Answer done) {
+  // Raft ignores a transfer until it has given up the previous one, which it notices at a tick.
+  const std::int64_t not_before_us =
+      pending_ && pending_->started_us
+          ? *pending_->started_us + election_us() + 2 * to_us(node_.timing().heartbeat)
+          : 0;
   pending_ = {.to = std::move(to),
               .begun_us = node_.now_us(),
               .deadline_us = deadline_us,
-              .done = std::move(done)};
+              .done = std::move(done),
+              .not_before_us = not_before_us};
   on_begin_();
 }
 
@@ -27,6 +33,7 @@ void LeadershipTransfer::withdraw() {
 void LeadershipTransfer::advance(std::optional<std::int64_t> busy_until_us) {
   if (!pending_ || pending_->started_us || !cluster_.leads) return;
   const std::int64_t now = node_.now_us();
+  if (now < pending_->not_before_us) return;
   if (busy_until_us) {
     const std::int64_t patient_until =
         std::max(*busy_until_us, pending_->begun_us + to_us(node_.limits().turn_time));

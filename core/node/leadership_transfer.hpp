@@ -27,8 +27,9 @@ class LeadershipTransfer {
   // Whether new writes must stay in the queue, for the next leader.
   bool holds_writes() const;
 
-  // Replaces a transfer that is not awaited. Calls `done`, unless that is null, once `to` leads.
-  // Errors: no_leader (this node has lost leadership before), node_unavailable.
+  // Replaces a transfer that is not awaited, but lets it end if Raft has begun it. Calls `done`,
+  // unless that is null, once `to` leads. Errors: no_leader (this node has lost leadership before),
+  // node_unavailable.
   void begin(NodeId to, std::int64_t deadline_us, Answer done);
   // Drops a transfer that is not awaited, and still waits for writes.
   void withdraw();
@@ -46,6 +47,7 @@ class LeadershipTransfer {
     std::int64_t begun_us = 0;
     std::int64_t deadline_us = 0;
     Answer done;
+    std::int64_t not_before_us = 0;
     // When Raft was told to transfer.
     std::optional<std::int64_t> started_us = {};
   };

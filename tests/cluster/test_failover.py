@@ -13,6 +13,8 @@ from tests.harness.events import wait_unread
 KILLS = 6
 MAX_FAILOVER_S = 10
 MAX_HANDOVER_S = 10
+# Raft gives up a transfer after one election timeout, for which a busy machine may stall the heir.
+WAITS_FOR_HEIR = ["--election-timeout-ms", "10000", "--degrade-after-ms", "10000"]
 
 
 def test_killing_the_leader_again_and_again_loses_nothing_acknowledged(make_cluster):
@@ -55,7 +57,7 @@ def test_killing_a_follower_is_not_noticed_by_clients_of_the_others(make_cluster
 
 
 def test_handing_over_leadership_fails_no_write(make_cluster):
-    cluster = make_cluster(flags=PATIENT)
+    cluster = make_cluster(flags=WAITS_FOR_HEIR)
     gaps = []
     with Load(cluster, [*cluster, *cluster], timeout_ms=30_000) as load:
         for number in range(4):
@@ -73,6 +75,32 @@ def test_handing_over_leadership_fails_no_write(make_cluster):
     cluster.check_equal()
     unknown = cluster["n2"].request("POST", "/v1/cluster/leader", {"node": "n9"})
     assert unknown.status_code == 404 and unknown.json()["code"] == "not_found", unknown.text
+
+
+def test_a_transfer_succeeds_although_leadership_is_returning_to_the_preferred_leader(make_cluster):
+    cluster = make_cluster(flags=WAITS_FOR_HEIR)
+    preferred, leader, heir = cluster
+    leader.must_write(TABLE)
+
+    def transfer(to):
+        return ask(leader, "POST", "/v1/cluster/leader", {"node": to.id, "timeout_ms": 60_000}, PATIENCE_S)
+
+    def leads_beside_paused_node():
+        preferred.resume()
+        assert transfer(leader).status == 200
+        cluster.wait_settled()
+        preferred.pause()
+        return leader.request("GET", "/v1/cluster").json()["leader"] == leader.id
+    assert wait_until(leads_beside_paused_node, PATIENCE_S)
+    # Writes wait once it has told the preferred leader to take over.
+    assert wait_until(lambda: leader.write("SELECT 1", timeout_ms=1000).status_code == 503, PATIENCE_S, 0.3)
+    with concurrent.futures.ThreadPoolExecutor(2) as pool:
+        # One request is refused as soon as the other is in progress.
+        [refused], [accepted] = concurrent.futures.wait([pool.submit(transfer, heir) for _ in range(2)],
+                                                        return_when=concurrent.futures.FIRST_COMPLETED)
+        assert refused.result().body["code"] == "overloaded"
+        preferred.resume()
+        assert accepted.result().body == {"leader": heir.id}
 
 
 def test_leadership_is_not_handed_to_a_node_that_does_not_answer(make_cluster):
