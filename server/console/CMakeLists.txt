@@ -4,7 +4,7 @@ set(SOURCES index.html console.css tables.css app.js api.js values.js ui.js over
             structure.js new_table.js csv_import.js csv_upload.js sql.js sql_editor.js sql_language.js plan.js
             backup_state.js history.css history.js history_settings.js changes.js transaction.js undo.js
             row_versions.js live.js watch.js stream_slots.js chosen_database.js databases.js database_roles.js
-            leader_list.js mounts.js volumes.js start.js owner.js add_node.js admin.css settings.js setting_dialog.js
+            leader_list.js mounts.js volumes.js owner.js add_node.js admin.css settings.js setting_dialog.js
             backup_report.js backup_diff.js backup_timeline.js
             application.js volume_state.js volume_dialogs.js volume_files.js
             alter_table.js column_change.js consequences.js dependents.js foreign_keys.js export.js

@@ -238,6 +238,19 @@ def test_the_overview_shows_the_backup_and_its_check(make_server, open_page, tmp
     page.wait_text("passed, ")
 
 
+@pytest.mark.parametrize("files", ["*.js", "*.css"])
+def test_a_page_recovers_from_dropped_requests(server, open_page, files):
+    page = open_page(server)
+    page.wait_text("3 of 3")
+    page.evaluate("globalThis.isFormer = true")
+    page.call("Network.setBlockedURLs", urls=[files])
+    page.call("Page.reload")
+    page.wait("!globalThis.isFormer && document.readyState === 'complete'")
+    page.call("Network.setBlockedURLs", urls=[])
+    page.wait("document.body.innerText.includes('3 of 3') && "
+              "[...document.querySelectorAll('[rel=stylesheet]')].every((link) => link.sheet.cssRules.length > 0)")
+
+
 def test_the_files_are_cached_and_name_their_licences(server):
     page = server.get("/console")
     assert "default-src 'none'" in page.headers["Content-Security-Policy"]

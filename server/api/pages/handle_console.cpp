@@ -12,9 +12,10 @@ namespace quorate {
 namespace {
 
 // The page runs and loads nothing but its own files, talks to nobody else, and cannot be shown
-// inside of another page.
+// inside of another page. The hash is that of the script in index.html.
 constexpr std::string_view kPolicy =
-    "default-src 'none'; script-src 'self'; style-src 'self'; img-src data:; connect-src 'self'; "
+    "default-src 'none'; script-src 'self' 'sha256-KrDKH7SM50q7CFXQPfQiELRfdPtqWa2l9LI6JZWPY/g='; "
+    "style-src 'self'; img-src data:; connect-src 'self'; "
     "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; "
     "require-trusted-types-for 'script'; trusted-types 'none'";
 
