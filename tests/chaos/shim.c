@@ -8,8 +8,8 @@
 // CHAOS_CRAWL_FILE   the same, but each call waits only for 50 ms
 // CHAOS_KILL_FILE    while this file exists, writes to them are counted. Its content is the number of the write before
 //                    which the process is killed
-// CHAOS_CLOCK_FILE   8 bytes: how many nanoseconds the wall clock is ahead, as a native int64. The monotonic clock is
-//                    never changed
+// CHAOS_CLOCK_FILE   8 bytes: how many nanoseconds the wall clock is ahead, as a native int64. Another may follow: the
+//                    time at which that clock has stopped. The monotonic clock is never changed
 //
 // Each may be missing, and then has no effect.
 #define _GNU_SOURCE
@@ -37,7 +37,7 @@ __attribute__((constructor)) static void map_clock_file(void) {
   const char* path = getenv("CHAOS_CLOCK_FILE");
   int file = path == NULL ? -1 : open(path, O_RDONLY | O_CLOEXEC);
   if (file < 0) return;
-  void* page = mmap(NULL, sizeof(int64_t), PROT_READ, MAP_SHARED, file, 0);
+  void* page = mmap(NULL, 2 * sizeof(int64_t), PROT_READ, MAP_SHARED, file, 0);
   close(file);
   if (page != MAP_FAILED) clock_offset_ns = page;
 }
@@ -145,7 +145,8 @@ int clock_gettime(clockid_t clock, struct timespec* now) {
   int result = real_clock != NULL ? real_clock(clock, now) : (int)syscall(SYS_clock_gettime, clock, now);
   if (result != 0 || clock_offset_ns == NULL) return result;
   if (clock != CLOCK_REALTIME && clock != CLOCK_REALTIME_COARSE) return result;
-  int64_t total = (int64_t)now->tv_sec * kNanosecondsPerSecond + now->tv_nsec + *clock_offset_ns;
+  int64_t total = (int64_t)now->tv_sec * kNanosecondsPerSecond + now->tv_nsec + clock_offset_ns[0];
+  if (clock_offset_ns[1] != 0) total = clock_offset_ns[1] + clock_offset_ns[0];
   now->tv_sec = total / kNanosecondsPerSecond;
   now->tv_nsec = total % kNanosecondsPerSecond;
   return result;

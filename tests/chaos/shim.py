@@ -2,6 +2,7 @@
 
 import pathlib
 import struct
+import time
 
 from tests.harness.preloading import library_of
 
@@ -57,3 +58,9 @@ class ShimControl:
         """Takes effect at once, also in a process that runs: the file is mapped, so it is changed in place."""
         with open(self.clock_file, "r+b" if self.clock_file.exists() else "wb", buffering=0) as file:
             file.write(struct.pack("=q", int(offset_s * 1e9)))
+
+    def stop_clock(self):
+        """From now on, only its offset moves the wall clock."""
+        with open(self.clock_file, "r+b", buffering=0) as file:
+            file.seek(8)
+            file.write(struct.pack("=q", time.time_ns()))

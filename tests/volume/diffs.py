@@ -10,9 +10,10 @@ from tests.harness.commands import run
 
 
 @contextlib.contextmanager
-def backed_up_node(folder):
+def backed_up_node(folder, shim=None):
     flags = ["--backup-to", str(folder / "backup"), "--backup-every-ms", "200"]
     with contextlib.closing(Cluster(folder, size=1, flags=flags)) as cluster:
+        cluster["n1"].shim = shim
         cluster.start()
         assert wait_until(lambda: quorate(cluster, "db", "log", "main", check=False).returncode == 0, PATIENCE_S, 0.2)
         yield cluster

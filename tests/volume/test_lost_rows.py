@@ -3,11 +3,12 @@
 import contextlib
 import re
 import subprocess
-import time
 
 import pytest
 from diffs import Place, backed_up_node
 from volumes import BINARY, PATIENCE_S, Connection, environment, quorate
+
+from tests.chaos.shim import ShimControl, compile_shim
 
 ORDERS = """PRAGMA journal_mode = wal; CREATE TABLE orders (id INTEGER PRIMARY KEY, customer TEXT, total REAL);
 INSERT INTO orders SELECT value, 'customer ' || (value % 4), value / 4.0 FROM generate_series(1, 2000);"""
@@ -25,6 +26,16 @@ def volume(node, tmp_path, name):
     with contextlib.closing(Place(node, tmp_path, name, "volume")) as place:
         place.host.start()
         yield place
+
+
+@pytest.fixture
+def timed_volume(tmp_path, name):
+    """Yields a volume, and the stopped clock of its node. The log then sees no pause that a busy machine causes."""
+    clock = ShimControl(compile_shim(), tmp_path, "n1", tmp_path)
+    with backed_up_node(tmp_path, clock) as node, contextlib.closing(Place(node, tmp_path, name, "volume")) as place:
+        place.host.start()
+        clock.stop_clock()
+        yield place, clock
 
 
 @pytest.mark.parametrize(("kind", "database"), [("mount", "shop"), ("volume", "wiki")])
@@ -80,13 +91,14 @@ def test_an_open_transaction_does_not_show(volume, mode):
 
 
 @pytest.mark.parametrize("pages", [5, 2000])
-def test_the_hint_names_all_commits_of_a_transaction_without_a_journal(volume, pages):
+def test_the_hint_names_all_commits_of_a_transaction_without_a_journal(timed_volume, pages):
+    volume, clock = timed_volume
     volume.sqlite(ORDERS.replace("wal", "delete") + "CREATE INDEX by_total ON orders (total);")
     memory = f"PRAGMA journal_mode = memory; PRAGMA cache_size = {pages};"
     volume.sqlite(f"{memory} DELETE FROM orders WHERE id = 2000")
-    time.sleep(1.1)
+    clock.set_clock_offset_s(1.1)
     volume.sqlite(f"{memory} UPDATE orders SET customer = 'before' WHERE id = 2; DELETE FROM orders WHERE id % 2")
-    time.sleep(0.3)
+    clock.set_clock_offset_s(1.4)
     volume.sqlite(f"{memory} INSERT INTO orders (customer) VALUES ('later')")
     hint = volume.run("log", "--deleted").stderr.split(f"db diff {volume.name}")[1].splitlines()[0].split()
     counts = volume.run("diff", *hint, "--limit", 0).stdout
