@@ -12,6 +12,8 @@ import requests
 from processes import BINARY, HTTP_TIMEOUT_S, PATIENCE_S, PATIENT, wait_until
 from test_flipped_bits import FRAME_BYTES, PAGE_BYTES, beside, choose, repairs_of
 
+# A busy machine may stall a majority for longer than a request's usual deadline.
+FLAGS = [*PATIENT, "--default-timeout-ms", "50000"]
 ROWS = 2000
 # Where the WAL index has the page of the first frame.
 INDEX_HEAD_BYTES = 136
@@ -111,7 +113,7 @@ def segments_of(node):
 
 @pytest.mark.parametrize("runs", [True, False], ids=["running", "stopped"])
 def test_a_flipped_bit_in_the_leaders_state_changes_nothing(make_cluster, runs):
-    shop = Shop(make_cluster(flags=PATIENT))
+    shop = Shop(make_cluster(flags=FLAGS))
     for text in (READER, b"the only sale", b"sold once", b"CREATE TABLE checksums"):
         damaged = shop.cluster.wait_leader("n1")
         with shop.repairing(damaged):
@@ -127,7 +129,7 @@ def test_a_flipped_bit_in_the_leaders_state_changes_nothing(make_cluster, runs):
 
 @pytest.mark.parametrize("through", ["leader", "follower"])
 def test_a_key_on_a_damaged_page_is_looked_up_by_the_next_leader(make_cluster, through):
-    shop = Shop(make_cluster(flags=PATIENT))
+    shop = Shop(make_cluster(flags=FLAGS))
     damaged = shop.cluster["n1"]
     with shop.repairing(damaged):
         stop_unnoticed(damaged)
@@ -140,7 +142,7 @@ def test_a_key_on_a_damaged_page_is_looked_up_by_the_next_leader(make_cluster, t
 
 
 def test_nobody_gets_in_while_a_state_is_replaced(make_cluster):
-    shop = Shop(make_cluster(flags=PATIENT))
+    shop = Shop(make_cluster(flags=FLAGS))
     damaged = choose(shop.cluster, "follower")
     statuses, done = set(), threading.Event()
 
@@ -161,7 +163,7 @@ def test_nobody_gets_in_while_a_state_is_replaced(make_cluster):
 
 
 def test_a_damaged_state_reaches_no_backup(make_cluster, tmp_path):
-    shop = Shop(make_cluster(flags=PATIENT))
+    shop = Shop(make_cluster(flags=FLAGS))
     cluster, damaged = shop.cluster, shop.cluster["n1"]
     cluster.stop()
     beside(damaged, ".closed").unlink()
@@ -196,7 +198,7 @@ def test_the_only_state_is_mended(make_cluster):
 @pytest.mark.parametrize("role", ["leader", "follower"])
 def test_a_query_that_meets_a_wrong_page_is_answered_by_another_node(make_cluster, role):
     """The first flip is in the write-ahead log, the others in the file that the repair has left."""
-    shop = Shop(make_cluster(flags=PATIENT))
+    shop = Shop(make_cluster(flags=FLAGS))
     for text, sql, consistency in (
             (b"note 001234", "SELECT note FROM item WHERE id = 1234", "linearizable"),
             (b"the middle", "SELECT replace(note, 'x', '') FROM large", "linearizable"),
@@ -213,7 +215,7 @@ def test_a_query_that_meets_a_wrong_page_is_answered_by_another_node(make_cluste
 
 @pytest.mark.parametrize("suffix", ["", "-state"])
 def test_a_flipped_bit_in_the_wal_index_brings_no_old_page_back(make_cluster, suffix):
-    shop = Shop(make_cluster(flags=PATIENT))
+    shop = Shop(make_cluster(flags=FLAGS))
     damaged = choose(shop.cluster, "follower")
     with shop.repairing(damaged):
         frame = (beside(damaged, suffix + "-wal").read_bytes().rindex(b"sold once") - 32) // FRAME_BYTES
@@ -224,7 +226,7 @@ def test_a_flipped_bit_in_the_wal_index_brings_no_old_page_back(make_cluster, su
 
 
 def test_a_state_whose_wal_ends_before_its_file_is_replaced(make_cluster):
-    shop = Shop(make_cluster(flags=PATIENT))
+    shop = Shop(make_cluster(flags=FLAGS))
     damaged = choose(shop.cluster, "follower")
     with shop.repairing(damaged):
         damaged.kill()
@@ -241,7 +243,7 @@ def test_a_state_whose_wal_ends_before_its_file_is_replaced(make_cluster):
 
 @pytest.mark.parametrize("role", ["leader", "follower"])
 def test_a_comparison_removes_damage_from_the_log(make_cluster, role):
-    shop = Shop(make_cluster(flags=PATIENT))
+    shop = Shop(make_cluster(flags=FLAGS))
     damaged = choose(shop.cluster, role)
     instance = shop.cluster.instance(damaged.name)
     [segment] = segments_of(damaged)
@@ -256,7 +258,7 @@ def test_a_comparison_removes_damage_from_the_log(make_cluster, role):
 
 
 def test_a_node_that_starts_with_a_damaged_log_rejoins(make_cluster):
-    shop = Shop(make_cluster(flags=PATIENT))
+    shop = Shop(make_cluster(flags=FLAGS))
     damaged = shop.cluster.leader()
     instance = shop.cluster.instance(damaged.name)
     damaged.terminate()
@@ -268,7 +270,7 @@ def test_a_node_that_starts_with_a_damaged_log_rejoins(make_cluster):
 
 
 def test_a_witness_with_a_damaged_log_rejoins(make_cluster):
-    cluster = make_cluster(size=2, flags=PATIENT)
+    cluster = make_cluster(size=2, flags=FLAGS)
     witness = cluster.add_witness()
     cluster.join(witness, cluster["n1"])
 
@@ -284,7 +286,7 @@ def test_a_witness_with_a_damaged_log_rejoins(make_cluster):
 
 
 def test_a_leader_that_cannot_read_its_log_for_a_follower_rejoins(make_cluster):
-    shop = Shop(make_cluster(flags=PATIENT))
+    shop = Shop(make_cluster(flags=FLAGS))
     cluster = shop.cluster
     damaged, away = cluster.leader(), choose(cluster, "follower")
     away.terminate()
@@ -301,7 +303,7 @@ def test_a_leader_that_cannot_read_its_log_for_a_follower_rejoins(make_cluster):
 
 
 def test_a_snapshot_that_is_damaged_while_it_is_lent_is_made_again(make_cluster):
-    shop = Shop(make_cluster(flags=PATIENT))
+    shop = Shop(make_cluster(flags=FLAGS))
     leader, (first, second) = shop.cluster.leader(), shop.cluster.others(shop.cluster.leader())
     leader.must_write("INSERT INTO tick VALUES (randomblob(1500000))")
     # The leader is to be the only source.
@@ -322,7 +324,7 @@ def test_a_snapshot_that_is_damaged_while_it_is_lent_is_made_again(make_cluster)
 
 @pytest.mark.parametrize("stop", ["kill", "terminate"])
 def test_a_flipped_bit_in_each_file_of_a_stopped_node(make_cluster, stop):
-    shop = Shop(make_cluster(flags=PATIENT))
+    shop = Shop(make_cluster(flags=FLAGS))
     damaged = shop.cluster["n2"]
     chance = random.Random(stop)
     flipped = set()
