@@ -176,6 +176,8 @@ enum class Rule {
   notice_older_catalog,
   // A read waits for the entries of its own database.
   read_after_own_entries,
+  // On a new voter, it also waits for all entries before the promotion.
+  read_after_promotion,
   // With a witness and further databases, data nodes keep as much of the log as the witness does.
   keep_log_like_witness,
   // There, a node that repairs `main` installs the snapshot only once its log has come as far.
@@ -282,6 +284,7 @@ inline constexpr auto kRules = std::to_array<std::pair<Rule, std::string_view>>(
     {Rule::catch_up_from_log, "catch_up_from_log"},
     {Rule::notice_older_catalog, "notice_older_catalog"},
     {Rule::read_after_own_entries, "read_after_own_entries"},
+    {Rule::read_after_promotion, "read_after_promotion"},
     {Rule::keep_log_like_witness, "keep_log_like_witness"},
     {Rule::repair_within_log, "repair_within_log"},
     {Rule::store_cluster_state, "store_cluster_state"},

@@ -20,7 +20,9 @@ class NodeReads {
       : node_(node), driver_(driver), lanes_(lanes) {}
 
   // From now on, every read includes this index. Calls must not overlap.
-  void require(Index index) { floor_ = std::max(floor_.load(), index); }
+  void require(Index index) {
+    if (node_.keeps(Rule::read_after_promotion)) floor_ = std::max(floor_.load(), index);
+  }
 
   // Additional errors: those of LaneTable::visit().
   void query(DatabaseId id, Query query, Index min_index, std::int64_t deadline_us,
