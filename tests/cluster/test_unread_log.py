@@ -36,7 +36,8 @@ def test_the_others_commit_when_a_node_dies(make_cluster: Callable[..., Cluster]
 
 
 @pytest.mark.parametrize("has_reader", [True, False], ids=["the reader hangs", "the reader is replaced"])
-def test_only_ordinary_lines_are_dropped(make_cluster: Callable[..., Cluster], tmp_path: Path, has_reader: bool) -> None:
+def test_only_ordinary_lines_are_dropped(
+        make_cluster: Callable[..., Cluster], tmp_path: Path, has_reader: bool) -> None:
     cluster = make_cluster(1, start=False)
     node = cluster["n1"]
     with UnreadPipe(tmp_path / "pipe") as pipe:

@@ -22,5 +22,5 @@ def test_it_serves_and_stops(
             process = Mount(urls_of(cluster), tmp_path, "data", prefix=prefix)
         ending.append(process)
         process.start(waits=False).wait_for(process.is_mounted)
-        assert run("sqlite3", process / name, "CREATE TABLE t (a); INSERT INTO t VALUES (1) RETURNING a").stdout == "1\n"
+        assert run("sqlite3", process / name, "CREATE TABLE t AS SELECT 1; SELECT * FROM t").stdout == "1\n"
         assert process.stop() == 0
