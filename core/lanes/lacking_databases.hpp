@@ -21,6 +21,8 @@ class LackingDatabases {
     bool is_new = false;
     // Its file was not found, and no lane has confirmed that yet.
     bool is_suspected = false;
+    // No other node has a sound copy either.
+    bool is_unusable = false;
     // Set while its lane is closed: the earliest time for the next attempt.
     std::optional<std::int64_t> rests_until_us = {};
   };
@@ -41,6 +43,7 @@ class LackingDatabases {
     const auto [found, is_added] = lacks_.try_emplace(id, lack);
     if (is_added && lack.is_new) ++new_ones_;
     found->second.is_suspected = lack.is_suspected;
+    found->second.is_unusable = lack.is_unusable;
     found->second.why = std::move(lack.why);
   }
 

@@ -350,8 +350,11 @@ void Lane::repair(std::int64_t now_us) {
   const bool was_informed = is_informed();
   read_news();
   if (was_informed && is_informed() &&
-      replica_.use_last_copy(host_.is_active ? host_.accounts.current().get() : nullptr))
+      replica_.use_last_copy(host_.is_active ? host_.accounts.current().get() : nullptr)) {
+    if (const std::string& why = replica_.refusal_of_last_copy(); !why.empty())
+      owner_.on_unusable(node_.database(), why);
     return;
+  }
   const std::optional<Index> at_least = role_.repair_from(record_);
   std::vector<NodeId> sources;
   for (const Member& member : cluster_.membership.members) {

@@ -22,6 +22,8 @@ class LaneOwner {
   virtual bool retire(DatabaseId id, const std::function<bool()>& is_idle) = 0;
   // The lane has gone down, and must not be handed out any more.
   virtual void on_down(DatabaseId id, NodeState state, const Error& why) = 0;
+  // The lane is being repaired, and no node has a sound copy. Called again and again.
+  virtual void on_unusable(DatabaseId id, const std::string& why) = 0;
   // Nothing uses the lane any more. Destroys it.
   virtual void destroy(DatabaseId id) = 0;
 };
@@ -90,6 +92,8 @@ class Lane final : private HealthListener,
   std::size_t streams() const { return replica_.streams(); }
   // Whether a transaction has a snapshot here.
   bool keeps_moments() const { return replica_.keeps_moments(); }
+  // See ReplicaVerifier::is_disputed().
+  bool is_disputed() const { return replica_.is_disputed(); }
   // See WriteScheduler::busy_until_us().
   std::optional<std::int64_t> busy_until_us() const;
 

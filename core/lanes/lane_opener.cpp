@@ -75,7 +75,7 @@ std::string LaneOpener::reason_to_distrust(EntryRange missing) {
            std::to_string(required.index) + " before.";
   }
   if (opened_.replica.repair) return "Its copy is not trusted.";
-  if (!missing.empty() || opened_.replica.trusts_content) return {};
+  if (!missing.empty()) return {};
   const Result<void> health = engine().check_health();
   return health || !is_fault_of_files(health.error()) ? "" : health.error().message;
 }

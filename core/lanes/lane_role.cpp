@@ -10,6 +10,7 @@ Result<void> LaneRole::open_files(OpenedLane& opened) {
   // Read first: a later checkpoint requires more of the files, and never less.
   opened.start.log_base = host_.checkpoints.index();
   opened.replica.may_defer = true;
+  opened.replica.repair |= host_.store.is_marked_unusable(opened.record.info.id);
   Result<void> done = open_own_files(opened);
   if (done || !is_fault_of_files(done.error())) return done;
   opened.replica.snapshots.reset();
@@ -31,7 +32,7 @@ Result<void> LaneRole::open_own_files(OpenedLane& opened) const {
       is_only_data_node(members ? *members : host_.catalog.cluster()->membership,
                         host_.node.id())) {
     // The engine may be able to mend its state.
-    if (auto mended = engine.trust_content(); !mended && !is_fault_of_files(mended.error()))
+    if (auto mended = engine.confirm_content(); !mended && !is_fault_of_files(mended.error()))
       return mended;
     meta = engine.read_meta();
     opened.lacks_meta = !meta && is_fault_of_files(meta.error());

@@ -15,7 +15,6 @@ void LaneSlot::drop_backlog() {
 void LaneSlot::prepare(ReplicaOptions& replica) {
   must_reopen = false;
   replica.repair = is_distrusted;
-  replica.trusts_content = std::exchange(trusts_content, false);
 }
 
 void LaneSlot::complete(OpenedLane& opened, const LaneHost& host) {
@@ -37,7 +36,6 @@ bool LaneSlot::note_down(NodeState state, const Error& why, const LaneHost& host
   if (state == NodeState::installing) {
     must_reopen = true;
     is_distrusted = false;
-    trusts_content = why.code == ErrorCode::quarantined;
     return false;
   }
   is_distrusted |= state == NodeState::quarantined;

@@ -67,7 +67,6 @@ struct LaneSlot {
   bool must_reopen = false;
   // See ReplicaOptions.
   bool is_distrusted = false;
-  bool trusts_content = false;
   // Why and with which digest a lane last failed, and how long the next one waits.
   std::pair<std::string, std::uint64_t> failure = {};
   std::int64_t delay_us = 0;

@@ -66,7 +66,8 @@ std::optional<Error> LaneTable::refusal_of(DatabaseId id, const LaneSlot& slot,
   if (lack == nullptr || (!is_client && slot.phase == Phase::open)) return std::nullopt;
   Error error = database_not_open(
       node, "Node " + node + " has no usable copy of this database at the moment. " + lack->why);
-  if (host_.node.now_us() - lack->since_us > kAwaitRepairUs) error.reason = ErrorReason::none;
+  if (lack->is_unusable || host_.node.now_us() - lack->since_us > kAwaitRepairUs)
+    error.reason = ErrorReason::none;
   return error;
 }
 
@@ -227,6 +228,14 @@ LaneShortfall LaneTable::shortfall() const {
           .new_ones = lacking_.new_ones(),
           .example = id,
           .lack = lack};
+}
+
+std::optional<DatabaseId> LaneTable::disputed() const {
+  const Lock lock(mutex_);
+  for (const DatabaseId id : running_) {
+    if (const auto& lane = slots_.at(id).lane; lane && lane->is_disputed()) return id;
+  }
+  return std::nullopt;
 }
 
 std::optional<std::uint64_t> LaneTable::bytes_of(DatabaseId id) const {
@@ -449,9 +458,23 @@ void LaneTable::on_down(DatabaseId id, NodeState state, const Error& why) {
   const LackingDatabases::Lack* const lack = lacking_.find(id);
   const bool is_routine = state == NodeState::installing && lack != nullptr && lack->is_new;
   serve_visitors(std::move(lock), id);
+  if (state == NodeState::installing) host_.store.mark_unusable(id, false);
   role.on_down(state, why, is_repeated);
   if (const auto record = host_.catalog.find(id); record && !is_routine)
     host_.listener.on_lane_down(record->info, state, why);
+}
+
+void LaneTable::on_unusable(DatabaseId id, const std::string& why) {
+  Lock lock(mutex_);
+  const LackingDatabases::Lack* const lack = lacking_.find(id);
+  if (lack == nullptr || lack->is_unusable) return;
+  lacking_.add(id, {.why = why, .is_unusable = true});
+  lock.unlock();
+  host_.store.mark_unusable(id, true);
+  if (const auto record = host_.catalog.find(id)) {
+    host_.listener.on_lane_down(record->info, NodeState::quarantined,
+                                {.code = ErrorCode::quarantined, .message = why});
+  }
 }
 
 void LaneTable::destroy(DatabaseId id) {

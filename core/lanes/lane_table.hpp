@@ -68,6 +68,8 @@ class LaneTable final : private LaneOwner {
   // Whether it has been asked for this database, and has not finished removing it.
   bool knows(DatabaseId id) const;
   LaneShortfall shortfall() const;
+  // Returns a database whose copies differ without a majority, if there is one.
+  std::optional<DatabaseId> disputed() const;
   // Returns the size of a database that has been open; nullopt for any other.
   std::optional<std::uint64_t> bytes_of(DatabaseId id) const;
 
@@ -84,6 +86,7 @@ class LaneTable final : private LaneOwner {
 
   bool retire(DatabaseId id, const std::function<bool()>& is_idle) override;
   void on_down(DatabaseId id, NodeState state, const Error& why) override;
+  void on_unusable(DatabaseId id, const std::string& why) override;
   void destroy(DatabaseId id) override;
   void on_opened(DatabaseId id, Result<OpenedLane> opened);
   void attach(DatabaseId id, std::unique_ptr<Lane> lane);

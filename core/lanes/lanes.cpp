@@ -54,6 +54,8 @@ void Lanes::fetch_lacking(const StoredCatalog& stored) {
       table_.fetch(id, {.why = "It has not been fetched yet.", .is_new = true});
     } else if (record.last != record.created && host_.store.bytes(id) == 0) {
       table_.fetch(id, {.why = "Its file is missing.", .is_suspected = true});
+    } else if (host_.store.is_marked_unusable(id)) {
+      table_.fetch(id, {.why = "Its copy is not trusted."});
     }
   }
   // The stored list gets shorter only with a checkpoint.
@@ -319,7 +321,12 @@ std::string Lanes::detail() const {
     return "It lacks the catalog of databases, and fetches it from another node.";
   const LaneShortfall shortfall = table_.shortfall();
   // The anchor explains itself.
-  if (shortfall.lacking <= (table_.lacks(kMainDatabase) ? 1U : 0U)) return {};
+  if (shortfall.lacking <= (table_.lacks(kMainDatabase) ? 1U : 0U)) {
+    const std::optional<DatabaseId> disputed = table_.disputed();
+    if (!disputed) return {};
+    return "The copies of the database with the id " + database_id_text(*disputed) +
+           " differ, and no majority agrees. " + std::string(kWayOutOfDispute);
+  }
   if (shortfall.new_ones > 1) return "It fetches databases from other nodes.";
   // Everybody who may see the status sees this, and /readyz needs no login. So it has neither
   // the name nor the cause, which can quote the database's content.
@@ -327,7 +334,8 @@ std::string Lanes::detail() const {
          database_id_text(shortfall.example) +
          (shortfall.lacking == 1 ? ""
                                  : ", and of " + std::to_string(shortfall.lacking - 1) + " more") +
-         (shortfall.lack.is_new ? ". It has not been fetched yet." : ". The node's log says why.");
+         (shortfall.lack.is_new ? ". It has not been fetched yet." : ". The node's log says why.") +
+         (shortfall.lack.is_unusable ? " " + std::string(kWayBack) : "");
 }
 
 }  // namespace quorate

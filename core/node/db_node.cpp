@@ -385,7 +385,7 @@ void DbNode::publish() {
                       .version = kVersion,
                       .refuses_entries = space_.is_behind(),
                       .fetches_databases = lanes_.is_fetching() || !health_.is_running(),
-                      .lacks_databases = lacks,
+                      .lacks_databases = lacks || lanes_.table().disputed().has_value(),
                       .unreached = std::move(unreached)},
                      write_refusal());
 }

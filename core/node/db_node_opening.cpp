@@ -43,7 +43,6 @@ Result<std::unique_ptr<DbNode>> DbNode::open(Options options) {
                          .snapshots = std::move(options.snapshots),
                          .repair = options.repair,
                          .is_altered = options.is_altered,
-                         .trusts_content = options.trusts_content,
                          .part_bytes = options.part_bytes,
                          .writer_cpu_us = options.writer_cpu_us};
   auto opened = load_replica(replica, *options.log, options.node.id, options.broken);

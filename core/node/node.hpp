@@ -61,8 +61,7 @@ class NodeObserver {
   virtual void on_returned(std::vector<Submission> submissions) = 0;
   // The node has stopped for good; `state` says why. It may be closed and reopened, but not from
   // inside this call: at once if `installing` (a snapshot is ready), with DbNode::Options::repair
-  // if `quarantined`, and not at all if `removed`. If it is `installing` with the error
-  // `quarantined`, it needs DbNode::Options::trusts_content.
+  // if `quarantined`, and not at all if `removed`.
   virtual void on_down(const NodeId& id, NodeState state, Error why) = 0;
   // The same for one database. The node opens it again itself.
   virtual void on_database_down(const NodeId& /*id*/, const DatabaseInfo& /*database*/,

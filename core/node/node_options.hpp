@@ -29,8 +29,6 @@ struct NodeOptions {
   bool repair = false;
   // Another program may have changed the content since this node last had it.
   bool is_altered = false;
-  // The content is the only copy, and counts as right even where it does not match its checksums.
-  bool trusts_content = false;
   // Every member runs in this process, and so the same release.
   bool hosts_all_members = false;
   std::string engine_name;

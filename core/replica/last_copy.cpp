@@ -36,50 +36,46 @@ bool is_only_data_node(const Membership& membership, const NodeId& node) {
 }
 
 void LastCopy::use(const Accounts* accounts) {
+  if (!refusal_.empty()) return health_.explain(NodeHealth::Topic::snapshot, refusal_);
   if (!fits_log_) {
-    return health_.explain(
-        NodeHealth::Topic::snapshot,
-        "No node has a copy that the log can continue. Put one back, or run `quorate recover`.");
+    return refuse(
+        "The files are missing, outdated, or do not open. If you have the right ones, stop the "
+        "node, and put them back.");
   }
-  if (engine_.format() == ClusterFormat::rows) return reopen(ErrorCode::node_unavailable);
-  if (is_only_data_node(cluster_.membership, node_.id()) && pages_ != Pages::unusable) {
-    // The entries that it still lacks fit the copy only as long as it is not trusted anew. So that
-    // waits, unless the engine would refuse them anyway.
-    return engine_.check_health() ? reopen(ErrorCode::quarantined) : trust_and_reopen(accounts);
-  }
-  switch (pages_) {
-    case Pages::unknown: return check_pages();
-    case Pages::being_checked:
-    case Pages::unusable: return;
-    case Pages::sound: return trust_and_reopen(accounts);
-    case Pages::damaged:
-      return health_.explain(
-          NodeHealth::Topic::snapshot,
-          "No node has a copy that is trusted, and this one is damaged. Stop all "
-          "nodes, and run `quorate recover` to choose a copy.");
-  }
+  if (engine_.format() == ClusterFormat::rows) return reopen();
+  // No other node can replace the state of the only copy, which the engine may be able to mend.
+  if (pages_ == Pages::sound || is_only_data_node(cluster_.membership, node_.id()))
+    return confirm_and_reopen(accounts);
+  if (pages_ == Pages::unknown) check_pages();
 }
 
 void LastCopy::check_pages() {
   pages_ = Pages::being_checked;
   node_.readers().post([this] {
-    node_.post(
-        [this, read = read_all(engine_reads_)] { pages_ = read ? Pages::sound : Pages::damaged; });
+    node_.post([this, read = read_all(engine_reads_)] {
+      if (!read) return refuse("None is trusted, and this one is damaged.");
+      pages_ = Pages::sound;
+    });
   });
 }
 
-void LastCopy::trust_and_reopen(const Accounts* accounts) {
-  const Result<void> trusted = trust_with_accounts(engine_, accounts, cluster_.membership);
-  if (trusted) return reopen(ErrorCode::node_unavailable);
-  if (trusted.error().code != ErrorCode::corrupt) return health_.go_down(trusted.error());
-  pages_ = Pages::unusable;
-  health_.explain(NodeHealth::Topic::snapshot,
-                  "No node has a copy that can be used. " + trusted.error().message);
+void LastCopy::confirm_and_reopen(const Accounts* accounts) {
+  const Result<void> confirmed =
+      trust_with_accounts(engine_, &EngineReplica::confirm_content, accounts, cluster_.membership);
+  if (confirmed) return reopen();
+  if (confirmed.error().code != ErrorCode::corrupt) return health_.go_down(confirmed.error());
+  refuse(confirmed.error().message);
 }
 
-void LastCopy::reopen(ErrorCode code) const {
+void LastCopy::refuse(const std::string& why) {
+  refusal_ = "No node has a copy that can be used. " + why + (why.ends_with('.') ? " " : ". ") +
+             std::string(kWayBack);
+  health_.explain(NodeHealth::Topic::snapshot, refusal_);
+}
+
+void LastCopy::reopen() const {
   health_.go_down(NodeState::installing,
-                  {.code = code,
+                  {.code = ErrorCode::node_unavailable,
                    .message = "No node has a copy that is trusted. The one of node " + node_.id() +
                               ", which has the latest log, is used again, and the others get it.",
                    .node = node_.id()});

@@ -1,9 +1,12 @@
 // Decides what happens when no node trusts its copy. The leader, which has the latest log, uses its
 // own again and the others get it, unless that would spread damage: a copy whose pages do not match
-// their checksums is used only if no other node should have one.
+// their checksums is refused, even if it is the only one.
 //
 // Threads: the writer thread; the copy is checked on the reader executor.
 #pragma once
+
+#include <string>
+#include <string_view>
 
 #include "core/cluster/accounts.hpp"
 #include "core/host/cluster_state.hpp"
@@ -13,6 +16,13 @@
 #include "core/storage/engine_replica.hpp"
 
 namespace quorate {
+
+// What an operator can do about a database of which no node has a sound copy.
+inline constexpr std::string_view kWayBack =
+    "To get the data back, stop all nodes, move their files away, and run `quorate restore --from "
+    "BACKUP --db FILE`, or `quorate cluster init --from BACKUP` if the cluster began with that "
+    "command. Without a backup, leave the files in place, and run `quorate recover` to choose a "
+    "copy and see what it loses.";
 
 bool is_only_data_node(const Membership& membership, const NodeId& node);
 
@@ -31,16 +41,19 @@ class LastCopy {
   // On a leader without trusted content: whether all other data nodes report the same. One that
   // cannot be asked may have better content.
   bool is_here() const;
-  // Has the lane reopened with its own copy, or tells the operator why that is not possible.
-  // See trust_with_accounts() for `accounts`.
+  // Has the lane reopened with its own copy, or sets refusal(). See trust_with_accounts() for
+  // `accounts`.
   void use(const Accounts* accounts);
+  // Why the copy cannot be used, and what to do. Empty until that is known.
+  const std::string& refusal() const { return refusal_; }
 
  private:
-  enum class Pages : std::uint8_t { unknown, being_checked, sound, damaged, unusable };
+  enum class Pages : std::uint8_t { unknown, being_checked, sound };
 
   void check_pages();
-  void trust_and_reopen(const Accounts* accounts);
-  void reopen(ErrorCode code) const;
+  void confirm_and_reopen(const Accounts* accounts);
+  void reopen() const;
+  void refuse(const std::string& why);
 
   const NodeRuntime& node_;
   const ClusterState& cluster_;
@@ -49,6 +62,7 @@ class LastCopy {
   EngineReads& engine_reads_;
   const bool fits_log_;
   Pages pages_ = Pages::unknown;
+  std::string refusal_;
 };
 
 }  // namespace quorate

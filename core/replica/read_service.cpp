@@ -134,9 +134,6 @@ void ReadService::read_when_applied(Index min_index, std::int64_t deadline_us,
                          return (this->*read)(query);
                        }();
                        if (!answer) verifier_.suspect_copy(answer.error());
-                       // No other node has the page either, so a retry would not help.
-                       if (met_wrong_page(answer) && verifier_.is_beyond_repair())
-                         answer.error().code = ErrorCode::corrupt;
                        done(std::move(answer));
                      });
                });
@@ -174,6 +171,7 @@ void ReadService::open_stream(Query query, Index min_index, std::int64_t deadlin
 }
 
 void ReadService::backup(std::filesystem::path target, CopyKind kind, Done<Position> done) {
+  if (auto agreed = verifier_.check_undisputed(); !agreed) return done(fail(agreed));
   auto copy = [this, kind, target = std::move(target), done = std::move(done)]() mutable {
     auto copied = kind == CopyKind::plain ? files_.backup(target) : files_.snapshot(target);
     if (!copied && kind == CopyKind::plain) verifier_.suspect_copy(copied.error());
@@ -190,6 +188,7 @@ void ReadService::backup(std::filesystem::path target, CopyKind kind, Done<Posit
 }
 
 void ReadService::stream_snapshot(const std::shared_ptr<SnapshotPipe>& pipe, bool yields) {
+  if (auto agreed = verifier_.check_undisputed(); !agreed) return pipe->end(agreed);
   when_applied(progress_.deferred.note_read(), node_.now_us() + kCopyPatienceUs,
                [this, pipe, yields](const Result<void>& reached) {
                  if (!reached && reached.error().code != ErrorCode::stale_read)

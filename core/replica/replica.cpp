@@ -29,7 +29,7 @@ Replica::Replica(const ReplicaHost& host, ReplicaOptions options, const ReplicaS
       outcomes_(host.node, host.cluster, *engine_, progress_, *memory_, start.outcomes_from,
                 start.term),
       verifier_(host.node, host.cluster, host.health, host.router, host.listener, *engine_,
-                *engine_, progress_, options.copied_at, options.trusts_content),
+                *engine_, progress_, options.copied_at),
       reads_(host.node, host.accounts, host.health, host.stall_watch, *engine_, *engine_,
              dynamic_cast<SnapshotSource*>(engine_.get()), progress_, verifier_),
       last_copy_(host.node, host.cluster, host.health, *engine_, *engine_, start.fits_log),
@@ -85,7 +85,6 @@ void Replica::resume_waiting() {
 }
 
 void Replica::run_writes() {
-  verifier_.trust_copy();
   writes_.process_queue();
 }
 

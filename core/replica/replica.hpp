@@ -132,6 +132,10 @@ class Replica {
   bool has_begun_snapshot() { return snapshots_.has_begun_one(); }
   // Returns false if another node may have a better copy, see LastCopy.
   bool use_last_copy(const Accounts* accounts);
+  // See LastCopy::refusal().
+  const std::string& refusal_of_last_copy() const { return last_copy_.refusal(); }
+  // [any] See ReplicaVerifier::is_disputed().
+  bool is_disputed() const { return verifier_.is_disputed(); }
   void doubt_copies() { verifier_.doubt_copies(); }
   void on_come_up(const NodeId& node) { writes_.decider().on_report(node); }
   void on_unreachable(const NodeId& node);

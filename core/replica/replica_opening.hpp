@@ -24,8 +24,6 @@ struct ReplicaOptions {
   bool repair = false;
   // Another program may have changed the database since this node last had it.
   bool is_altered = false;
-  // The database is the only copy, and counts as right even where it does not match its checksums.
-  bool trusts_content = false;
   // See DeferredBatches. Not for `main`, whose position and digest the node reports as a pair.
   bool may_defer = false;
   // Set by load_replica(), see ContentReport::copied_at.

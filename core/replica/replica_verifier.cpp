@@ -37,10 +37,7 @@ std::string disagreement_in(const VerifyReport& report) {
                      std::to_string(report.index) + ": ";
   for (std::size_t i = 0; i < std::min(report.differences.size(), kMaxDifferencesTold); ++i)
     text += (i == 0 ? "" : "; ") + report.differences[i];
-  return text +
-         ". Every node continues with its own copy. `quorate recover` lists them and lets you "
-         "choose "
-         "one.";
+  return text + ".";
 }
 
 }  // namespace
@@ -185,9 +182,8 @@ void ReplicaVerifier::suspect_copy(const Error& failure) {
 
 void ReplicaVerifier::note_failed_check(const Error& failure) {
   if (!is_damage(failure)) return;
-  node_.post([this, failure, was_trusted = is_trusted_anew_.load()] {
-    if (!health_.is_running() || !has_checksums() || is_beyond_repair_) return;
-    if (must_trust_ || was_trusted != is_trusted_anew_) return;
+  node_.post([this, failure] {
+    if (!health_.is_running() || !has_checksums()) return;
     // Clients that wait for a comparison get what is known so far.
     for (auto& [token, verification] : verifications_) {
       verification.deadline_us = 0;
@@ -198,19 +194,10 @@ void ReplicaVerifier::note_failed_check(const Error& failure) {
   });
 }
 
-// A leader runs no transaction before it has applied the first entry of its term.
-void ReplicaVerifier::trust_copy() {
-  if (!must_trust_ || !cluster_.leads || progress_.applied.index < cluster_.leadership.term_start)
-    return;
-  if (!progress_.deferred.write()) return;
-  must_trust_ = false;
-  const Result<void> trusted = engine_.trust_content();
-  is_trusted_anew_ = true;
-  if (trusted) return listener_.on_progress(progress_.applied);
-  if (trusted.error().code != ErrorCode::corrupt) return health_.go_down(trusted.error());
-  is_beyond_repair_ = true;
-  health_.explain(NodeHealth::Topic::state,
-                  "The only copy is damaged. Restore a backup. " + trusted.error().message);
+Result<void> ReplicaVerifier::check_undisputed() const {
+  if (!is_disputed_) return {};
+  return fail(ErrorCode::node_unavailable,
+              "Copies differ, and no majority agrees. " + std::string(kWayOutOfDispute));
 }
 
 void ReplicaVerifier::on_leadership_change() {
@@ -224,6 +211,7 @@ void ReplicaVerifier::on_leadership_change() {
 
 void ReplicaVerifier::maintain(std::int64_t now_us) {
   // The next leader checks for itself.
+  if (!cluster_.leads) is_disputed_ = false;
   if (!cluster_.leads) health_.explain(NodeHealth::Topic::copies, "");
   if (!cluster_.leads) health_.explain(NodeHealth::Topic::indexes, "");
   if (!cluster_.leads || is_comparing_ || progress_.applied.index < cluster_.leadership.term_start)
@@ -232,7 +220,7 @@ void ReplicaVerifier::maintain(std::int64_t now_us) {
   std::map<NodeId, std::uint64_t> doubts = this->doubts();
   const bool is_due = schedule_.is_due();
   const bool may_help = !lacked_copies_ || reaches_all_copies() || has_unchecked(doubts);
-  const bool is_settled = std::ranges::includes(settled_, doubts) || is_beyond_repair_;
+  const bool is_settled = std::ranges::includes(settled_, doubts);
   if (!is_due && (is_settled || !may_help)) return;
   is_comparing_ = true;
   compared_us_ = now_us;
@@ -311,7 +299,8 @@ void ReplicaVerifier::judge(VerifyReport report) {
       right != nodes.end() && 2 * static_cast<std::size_t>(agreeing(*right)) > readable;
   const std::string disagreement = has_majority ? "" : disagreement_in(report);
   health_.explain(NodeHealth::Topic::copies, disagreement);
-  if (!disagreement.empty()) {
+  is_disputed_ = !disagreement.empty();
+  if (is_disputed_) {
     // Makes the next leader compare the copies too.
     doubt_copies();
     checked_[node_.id()] = doubt_;

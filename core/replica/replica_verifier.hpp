@@ -1,7 +1,7 @@
 // Finds wrong copies and has them replaced from a snapshot. At each comparison, every node checks
 // its pages and its log against their checksums, and quarantines itself if pages do not match.
 // Where copies differ all the same, as those of earlier releases can, the majority wins over the
-// leader. If no majority agrees, every node keeps its copy and the difference is reported. The
+// leader. If no majority agrees, every node keeps its copy, and the database is disputed. The
 // leader starts a comparison periodically, and soon after a node has doubts.
 //
 // Threads: members marked [any] may be called from any thread and return immediately, the others
@@ -11,6 +11,7 @@
 #include <atomic>
 #include <functional>
 #include <map>
+#include <string_view>
 
 #include "core/host/cluster_state.hpp"
 #include "core/host/node_health.hpp"
@@ -26,14 +27,17 @@
 
 namespace quorate {
 
+inline constexpr std::string_view kWayOutOfDispute =
+    "No backup takes a snapshot of the database. Start any data node that is away, or stop all "
+    "nodes, and run `quorate recover` to choose a copy.";
+
 class ReplicaVerifier {
  public:
   using Done = std::move_only_function<void(Result<VerifyReport>)>;
 
   ReplicaVerifier(const NodeRuntime& node, const ClusterState& cluster, NodeHealth& health,
                   WriteRouter& router, ReplicaListener& listener, EngineReplica& engine,
-                  EngineReads& engine_reads, ReplicaProgress& progress, Index copied_at,
-                  bool must_trust)
+                  EngineReads& engine_reads, ReplicaProgress& progress, Index copied_at)
       : node_(node),
         cluster_(cluster),
         health_(health),
@@ -43,7 +47,6 @@ class ReplicaVerifier {
         engine_reads_(engine_reads),
         progress_(progress),
         copied_at_(copied_at),
-        must_trust_(must_trust),
         indexes_(node, health, router, progress, [this] { doubt_copies(); }) {}
 
   // [any] Compares all copies at one index, and has wrong ones replaced. See Submission::can_wait.
@@ -63,11 +66,10 @@ class ReplicaVerifier {
   void suspect_copy(const Error& failure);
   // [any] Quarantines this node, if content_digest() or snapshot() has failed because of damage.
   void note_failed_check(const Error& failure);
-  // [any] Whether this is the only copy, and stays in use although it is damaged.
-  bool is_beyond_repair() const { return is_beyond_repair_; }
-  // Carries out ReplicaOptions::trusts_content, once the log has no entries left for the copy as
-  // it was.
-  void trust_copy();
+  // [any] Whether this leader has found that copies differ, and no majority agrees.
+  bool is_disputed() const { return is_disputed_; }
+  // [any] Error: node_unavailable, while the database is disputed. No backup may take it then.
+  Result<void> check_undisputed() const;
   // See AppliedReport::doubt.
   std::uint64_t doubt() const { return doubt_; }
 
@@ -81,7 +83,8 @@ class ReplicaVerifier {
   // Finishes comparisons that have nothing more to wait for.
   void expire(std::int64_t now_us);
   void fail_all(const Error& why);
-  bool is_idle() const { return verifications_.empty(); }
+  // Closing the database would forget a dispute.
+  bool is_idle() const { return verifications_.empty() && !is_disputed_; }
 
  private:
   struct Verification {
@@ -112,8 +115,6 @@ class ReplicaVerifier {
   ReplicaProgress& progress_;
   // See ContentReport::copied_at.
   const Index copied_at_;
-  // See trust_copy().
-  bool must_trust_;
   IndexRepair indexes_;
   ComparisonSchedule schedule_{node_.writer(), node_.cluster_id(),
                                to_us(node_.timing().compare_every)};
@@ -122,10 +123,7 @@ class ReplicaVerifier {
   std::uint64_t doubt_ = 0;
   // Failed reads start no comparison before this time.
   std::atomic<std::int64_t> suspects_from_us_ = 0;
-  // The only copy could not be taken for right. It is then used as far as it can be read.
-  std::atomic<bool> is_beyond_repair_ = false;
-  // The copy has been taken for right, which settles the failures before that.
-  std::atomic<bool> is_trusted_anew_ = false;
+  std::atomic<bool> is_disputed_ = false;
   // Everything below is used only by the leader.
   // ContentReport::copied_at of each node when all copies were last equal.
   std::map<NodeId, Index> trusted_copies_;

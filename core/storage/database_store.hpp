@@ -38,6 +38,11 @@ class DatabaseStore {
   // Returns the size of all files of a database, which may be `main`. May be called at any time.
   virtual std::uint64_t disk_bytes(DatabaseId /*id*/) { return 0; }
 
+  // Remember across restarts that no node has a sound copy of a database, or forget it. `main` has
+  // a mark of its own, see MainFiles. May be called at any time.
+  virtual void mark_unusable(DatabaseId /*id*/, bool /*is_unusable*/) {}
+  virtual bool is_marked_unusable(DatabaseId /*id*/) { return false; }
+
   // Where the catalog is kept. Its directory exists.
   virtual Disk& disk() = 0;
   virtual std::filesystem::path catalog_file() const = 0;

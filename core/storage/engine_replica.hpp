@@ -78,6 +78,10 @@ class EngineReplica {
 
   // Returns the damage or failure that the engine knows of, if any.
   virtual Result<void> check_health() = 0;
+  // Trusts the copy again, if its content is still what the log has left. Mends what else it can.
+  // Slow. Errors: corrupt (the content has changed, or the rest cannot be mended), io_error,
+  // disk_full.
+  virtual Result<void> confirm_content() { return {}; }
   // Takes the content as it is now for right, although another program or the disk may have changed
   // it. If it has changed, so does its digest, and the changes of other replicas no longer fit it.
   // Slow. Errors: corrupt (it is not a sound database), io_error, disk_full.

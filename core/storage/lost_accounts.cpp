@@ -6,10 +6,10 @@
 
 namespace quorate {
 
-Result<void> trust_with_accounts(EngineReplica& engine, const Accounts* accounts,
-                                 const Membership& membership) {
+Result<void> trust_with_accounts(EngineReplica& engine, Result<void> (EngineReplica::*trust)(),
+                                 const Accounts* accounts, const Membership& membership) {
   // First, because the engine may be able to mend its state, with the keys and the history.
-  Result<void> trusted = engine.trust_content();
+  Result<void> trusted = (engine.*trust)();
   if (trusted || trusted.error().reason != ErrorReason::accounts_lost) return trusted;
   if (membership.format < ClusterFormat::catalog || accounts == nullptr || accounts->version() == 0)
     return trusted;
@@ -19,7 +19,7 @@ Result<void> trust_with_accounts(EngineReplica& engine, const Accounts* accounts
   next.membership = membership;
   next.accounts = encode(*accounts);
   if (auto written = engine.write_meta(next); !written) return written;
-  return engine.trust_content();
+  return (engine.*trust)();
 }
 
 }  // namespace quorate

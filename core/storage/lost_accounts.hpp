@@ -7,9 +7,10 @@
 
 namespace quorate {
 
-// Calls trust_content(), and rewrites the spare copy of the cluster's state if that is lost.
-// `accounts` is null unless the catalog certainly has the latest. Blocks.
-Result<void> trust_with_accounts(EngineReplica& engine, const Accounts* accounts,
-                                 const Membership& membership);
+// Calls `trust`, which is confirm_content() or trust_content(), and rewrites the spare copy of the
+// cluster's state if that is lost. `accounts` is null unless the catalog certainly has the latest.
+// Blocks.
+Result<void> trust_with_accounts(EngineReplica& engine, Result<void> (EngineReplica::*trust)(),
+                                 const Accounts* accounts, const Membership& membership);
 
 }  // namespace quorate

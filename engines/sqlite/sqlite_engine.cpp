@@ -118,12 +118,23 @@ Result<void> SqliteEngine::check_foreign() {
   return guarded([this] { return quorate::check_foreign(file_->path); });
 }
 
+// No damage erases just the stamp of a sound file: the user has vacuumed or replaced it.
+Result<void> SqliteEngine::confirm_content() {
+  return reopen_and_trust(copy_ != nullptr && copy_->lacks_stamp());
+}
+
 Result<void> SqliteEngine::trust_content() {
+  return reopen_and_trust(true);
+}
+
+Result<void> SqliteEngine::reopen_and_trust(bool accepts_changes) {
   if (copy_ == nullptr) return {};
   drop_draft();
-  return guarded([this]() -> Result<void> {
-    Connection reading(file_->path, Connection::Access::read);
-    if (auto sound = check_for_damage(reading.database()); !sound) return sound;
+  return guarded([&]() -> Result<void> {
+    if (accepts_changes) {
+      Connection reading(file_->path, Connection::Access::read);
+      if (auto sound = check_for_damage(reading.database()); !sound) return sound;
+    }
     // Another program may have changed anything, also while the database was open.
     if (!copy_->lacks_stamp()) {
       close();
@@ -131,7 +142,7 @@ Result<void> SqliteEngine::trust_content() {
       open();
     }
     if (copy_ == nullptr) return fail(ErrorCode::corrupt, "The database has lost _cluster_meta.");
-    Result<void> trusted = change_copy([this] { return copy_->trust_content(); });
+    Result<void> trusted = change_copy([&] { return copy_->trust_content(accepts_changes); });
     close();
     open();
     return trusted;

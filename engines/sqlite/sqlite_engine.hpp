@@ -30,6 +30,7 @@ class SqliteEngine : public ReplicatedEngine, public SnapshotSource, public Grou
   Result<void> write_meta(const ClusterMeta& meta) override;
   Result<bool> is_empty() override;
   Result<void> check_foreign() override;
+  Result<void> confirm_content() override;
   Result<void> trust_content() override;
   ClusterFormat format() const override;
 
@@ -83,6 +84,7 @@ class SqliteEngine : public ReplicatedEngine, public SnapshotSource, public Grou
  private:
   void open();
   void close();
+  Result<void> reopen_and_trust(bool accepts_changes);
   // These two throw ThrownError if there is none.
   pages::SqliteCopy& replica() const;
   Writer& writer();

@@ -39,6 +39,11 @@ void print_lines(const std::vector<std::string>& lines, std::ostream& out) {
     out << "  and " << lines.size() - kMostDatabaseLines << " more\n";
 }
 
+std::string about_changed_pages(std::string_view name) {
+  return "what the damaged or changed pages of database " + std::string(name) +
+         " held; they are kept as they are, so check its rows";
+}
+
 // Returns what is wrong with the databases besides `main`.
 std::vector<std::string> find_faults(const DatabaseSurvey& survey) {
   if (!survey.catalog_damage.empty())
@@ -50,6 +55,7 @@ std::vector<std::string> find_faults(const DatabaseSurvey& survey) {
     } else if (database.is_outdated) {
       faults.push_back("the latest changes of database " + name + ", whose file is an older one");
     }
+    if (database.has_changed_pages) faults.push_back(about_changed_pages(name));
   }
   if (survey.unlisted != 0) {
     faults.push_back(count_of(survey.unlisted, "database", "databases") +
@@ -89,8 +95,10 @@ void describe(const LocalCopy& copy, std::ostream& out) {
     return;
   }
   out << "  cluster " << copy.meta.cluster_id << ", mode " << to_string(copy.meta.mode) << "\n"
-      << "  database: no damage found; applied up to entry " << copy.meta.applied.index
-      << " of term " << copy.meta.applied.term << "\n";
+      << "  database: "
+      << (copy.has_changed_pages ? "its pages do not match their checksums" : "no damage found")
+      << "; applied up to entry " << copy.meta.applied.index << " of term "
+      << copy.meta.applied.term << "\n";
   describe_log(copy, out);
   if (!copy.quarantine.empty()) out << "  the node did not trust it: " << copy.quarantine << "\n";
   out << "  schema " << to_string(copy.content.schema) << "\n";
@@ -199,7 +207,8 @@ void report_copies(const std::vector<LocalCopy>& copies, std::ostream& out) {
       out << "  " << entries(lost) << " of its own that cannot be applied\n";
       loses = true;
     }
-    const auto faults = kept->further ? find_faults(*kept->further) : std::vector<std::string>();
+    auto faults = kept->further ? find_faults(*kept->further) : std::vector<std::string>();
+    if (kept->has_changed_pages) faults.insert(faults.begin(), about_changed_pages("main"));
     print_lines(faults, out);
     if (!loses && faults.empty()) out << "  nothing that another copy here has\n";
   }

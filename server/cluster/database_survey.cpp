@@ -24,6 +24,7 @@ Result<std::optional<Index>> inspect_file(const std::filesystem::path& file,
                 "It has lost its state, or belongs to another database or cluster.");
   }
   found.is_inspected = true;
+  found.has_changed_pages = inspected->has_changed_pages;
   found.content = std::move(inspected->content);
   return inspected->meta->applied.index;
 }

@@ -17,6 +17,8 @@ struct SurveyedDatabase {
   std::string damage = {};
   // It lacks entries that the log does not have either.
   bool is_outdated = false;
+  // See InspectedDatabase.
+  bool has_changed_pages = false;
   // Whether `content` is that of its file. If not, it is empty, or is made from other files.
   bool is_inspected = false;
   ContentDigest content = {};

@@ -68,6 +68,7 @@ Result<void> read_copy(LocalCopy& copy) {
     return fail(ErrorCode::malformed_request, "It has never belonged to a cluster.");
   copy.meta = std::move(*database->meta);
   copy.content = std::move(database->content);
+  copy.has_changed_pages = database->has_changed_pages;
   copy.id = copy.meta.node_id;
   std::getline(std::ifstream(node.database + ".quarantined"), copy.quarantine);
   if (auto read = read_log(copy); !read) return read;

@@ -26,6 +26,8 @@ struct LocalCopy {
   std::optional<Error> error = {};
   ClusterMeta meta = {};
   ContentDigest content = {};
+  // See InspectedDatabase.
+  bool has_changed_pages = false;
   RescuedLog log = {};
   // Why the node did not trust its content. Empty if it did.
   std::string quarantine = {};

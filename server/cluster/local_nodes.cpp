@@ -56,7 +56,7 @@ void log_database_down(const NodeId& node, const DatabaseInfo& database, NodeSta
   const std::string name = database.name + " (" + database_id_text(database.id) + ")";
   if (state == NodeState::installing) return spdlog::info("database {}: {}", name, why.message);
   spdlog::error("database {} on node {} {}: {}", name, node,
-                state == NodeState::quarantined ? "is quarantined and will be repaired" : "is down",
+                state == NodeState::quarantined ? "is quarantined" : "is down",
                 why.message);
 }
 
@@ -112,7 +112,6 @@ Result<Runtime> LocalNodes::Impl::open_data_node(const NodeConfig& node, NodeFil
                               .api_url = config.member.api_url,
                               .repair = repairs,
                               .is_altered = files.is_altered,
-                              .trusts_content = trusting.erase(node.id) != 0,
                               .hosts_all_members = has_whole_cluster(),
                               .engine_name = config.engine,
                               .engine_version = files.engine->version(),

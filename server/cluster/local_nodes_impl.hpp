@@ -111,8 +111,6 @@ struct LocalNodes::Impl {
   // Nodes that are up.
   std::map<std::string, Runtime> runtimes;
   std::set<std::string> joining;
-  // Nodes to be opened with NodeOptions::trusts_content.
-  std::set<std::string> trusting;
   std::map<std::string, Failure> last_quarantine;
   // The members that each node knew when it was stopped.
   std::map<std::string, Membership> last_members;

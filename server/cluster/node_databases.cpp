@@ -7,6 +7,7 @@
 #include <cerrno>
 #include <optional>
 #include <string_view>
+#include <tuple>
 #include <utility>
 
 #include "core/cluster/database_info.hpp"
@@ -135,10 +136,24 @@ class NodeDatabases final : public DatabaseStore {
     return sum;
   }
 
+  // If this fails, the damage is found again when its page is read.
+  void mark_unusable(DatabaseId id, bool is_unusable) override {
+    if (is_unusable == is_marked_unusable(id)) return;
+    const bool is_changed = is_unusable ? File(mark_of(id), O_CREAT | O_WRONLY).is_open()
+                                        : system_disk().remove(mark_of(id)).has_value();
+    if (is_changed) std::ignore = sync_directory(directory_);
+  }
+
+  bool is_marked_unusable(DatabaseId id) override { return is_present(mark_of(id)); }
+
   Disk& disk() override { return system_disk(); }
   fs::path catalog_file() const override { return catalog_file_of(node_); }
 
  private:
+  fs::path mark_of(DatabaseId id) const {
+    return with_suffix(database_path_of(node_, id), ".quarantined");
+  }
+
   const std::string engine_;
   const NodeConfig node_;
   const fs::path directory_;

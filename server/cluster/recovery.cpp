@@ -130,7 +130,8 @@ Result<void> trust_kept_main(const LocalCopy& kept, EngineReplica& engine) {
       former->reach < std::max(log->end().index, kept.meta.applied.index))
     return engine.trust_content();
   const ClusterRecord& cluster = former->catalog.cluster();
-  return trust_with_accounts(engine, &cluster.accounts, cluster.membership);
+  return trust_with_accounts(engine, &EngineReplica::trust_content, &cluster.accounts,
+                             cluster.membership);
 }
 
 }  // namespace

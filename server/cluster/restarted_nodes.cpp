@@ -24,10 +24,6 @@ void LocalNodes::Impl::replace(const NodeId& id, NodeState state, const Error& w
       spdlog::info("{}", why.message);
       stop_node(id, "installing", why.message);
       remove_quarantine_marker(node_config(id));
-      if (why.code == ErrorCode::quarantined) {
-        const std::lock_guard lock(mutex);
-        trusting.insert(id);
-      }
       return try_again(id, kAtOnce);
     case NodeState::quarantined:
       if (is_stuck(id, why.message)) return give_up(id, why.message);

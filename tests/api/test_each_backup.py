@@ -36,7 +36,9 @@ class Pair:
     def start(self, *flags: object, backs_up: bool = True) -> Server:
         backup = ("--backup-to", self.place, *EVERY) if backs_up else ()
         self.server.flags = ("--db", self.directory / "data.db", *backup, *flags)
-        return self.server.start()
+        # With a damaged `main`, the server is not ready.
+        self.server.start(wait_ready=False).wait_for(lambda: self[self.other].query("SELECT 1"))
+        return self.server
 
     def stop(self) -> None:
         assert self.server.stop() == 0
@@ -75,11 +77,13 @@ def break_table(file: Path) -> None:
 
 
 @pytest.mark.parametrize("is_watched", [True, False], ids=["with the backup", "while it is off"])
-def test_a_flipped_bit_in_the_only_copy_is_followed_by_a_snapshot(pair: Pair, is_watched: bool) -> None:
+@pytest.mark.parametrize("pair", ["shop"], indirect=True)
+def test_a_vacuum_of_the_only_copy_is_followed_by_a_snapshot(pair: Pair, is_watched: bool) -> None:
     wait_for_backup(pair.start())
     before = pair.insert(pair.name, 2)
     pair.stop()
-    pair.file.write_bytes(pair.file.read_bytes().replace(b"first row", b"first rov"))
+    with contextlib.closing(sqlite3.connect(pair.file)) as file:
+        file.executescript("UPDATE t SET a = 'changed' WHERE rowid = 1; VACUUM")
     if not is_watched:
         pair.start(backs_up=False)
         pair.server.wait_for(lambda: pair[pair.name].post("/v1/query", {"sql": ROWS}))
@@ -87,7 +91,7 @@ def test_a_flipped_bit_in_the_only_copy_is_followed_by_a_snapshot(pair: Pair, is
     pair.start()
     pair.insert(pair.name, 3)
     wait_for_backup(pair.server)
-    assert pair.restored(pair.name) == ["the first rov", 2, 3]
+    assert pair.restored(pair.name) == ["changed", 2, 3]
     assert pair.restored(pair.name, "--to", before) == [FIRST, 2]
     assert pair.verify().returncode == 0 and len(list(pair.place.iterdir())) == 1
 

@@ -51,15 +51,15 @@ def import_file(situation: Situation) -> Iterator[str]:
 
 @fault(exclusive=True, needs=("backup", "one_copy"))
 def only_copy(situation: Situation) -> Iterator[str]:
-    """The node continues with the changed page, to which its log does not lead."""
-    host, name = situation.cluster.data_hosts[0], situation.rng.choice(("main", "imported"))
-    text = f"b{situation.rng.getrandbits(64):x}"
+    """The node continues with the changed pages, to which its log does not lead."""
+    host, text = situation.cluster.data_hosts[0], f"b{situation.rng.getrandbits(64):x}"
     with imported(situation):
-        add_text(situation, name, text)
+        add_text(situation, "imported", text)
         host.terminate()
-        for file in host.volume.path.rglob("*.db"):
-            if text.encode() in (data := file.read_bytes()):
-                file.write_bytes(data.replace(text.encode(), b"c" + text[1:].encode()))
+        for file in host.volume.path.rglob("*-databases/*.db"):
+            if text.encode() in file.read_bytes():
+                with contextlib.closing(sqlite3.connect(file)) as database:
+                    database.executescript("UPDATE harmed SET text = 'changed'; VACUUM")
         host.start()
-        add_text(situation, name, "later")
-    yield f"a bit of the only copy of {name} was flipped"
+        add_text(situation, "imported", "later")
+    yield "another program changed and vacuumed the only copy of a database"

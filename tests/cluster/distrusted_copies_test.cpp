@@ -82,17 +82,18 @@ TEST_CASE("a leader that another program has written to makes way, and repairs i
   require_equal(*cluster);
 }
 
-TEST_CASE("a single node goes on although another program has written to its copy") {
+TEST_CASE("a single node refuses a copy that another program has written to") {
   const TemporaryDirectory directory;
   const ClusterConfig config = config_in(directory, 1);
   auto cluster = open_cluster(config);
   REQUIRE(write(*cluster, {"CREATE TABLE t (id INTEGER PRIMARY KEY)", "INSERT INTO t VALUES (1)"}));
   wait_until_caught_up(*cluster);
   change_file(config.nodes[0].database, "INSERT INTO t VALUES (2)");
-  REQUIRE(write(*cluster, {"INSERT INTO t VALUES (3)"}));
-  wait_until_caught_up(*cluster);
-  CHECK(*read_integer(*cluster, "SELECT count(*) FROM t") == 3);
-  require_equal(*cluster);
+  CHECK(eventually([&] {
+    const ClusterStatus status = cluster->coordinator().known_status();
+    return !status.nodes.empty() && status.nodes.front().state == "repairing" &&
+           status.nodes.front().detail.contains("do not match their checksums");
+  }));
 }
 
 TEST_CASE("a copy that cannot take an entry is replaced") {

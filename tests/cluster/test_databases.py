@@ -154,7 +154,7 @@ def test_readyz_shows_neither_the_name_of_a_damaged_database_nor_the_cause(make_
         return node.request("GET", "/readyz").json().get("detail", "")
     assert wait_until(lambda: tenants.ids["private"] in readyz(), PATIENCE_S), readyz()
     assert readyz().endswith(f"the database with the id {tenants.ids['private']}. The node's log says why.")
-    node.wait_log("database private", "will be repaired")
+    node.wait_log("database private", "is quarantined")
 
 
 def test_a_lost_catalog_or_log_is_replaced(make_cluster):

@@ -10,6 +10,7 @@ import requests
 from chaos.power_cut import PowerSupply, compile_library
 from processes import HTTP_TIMEOUT_S, PATIENCE_S, PATIENT, wait_until
 from tenants import QUICK_STOP, SIGNS_OF_DAMAGE, Tenants, attempt
+from test_databases_recover import keep
 
 POWER_CUTS = int(os.environ.get("QUORATE_TEST_POWER_CUTS", "2"))
 # Deferring begins after 32.
@@ -92,6 +93,10 @@ def test_the_only_copy_keeps_every_write_if_another_program_changes_it(make_clus
     must_insert(node, max(burst(tenants, node)))
     with contextlib.closing(sqlite3.connect(tenants.file(node, "shop"), timeout=PATIENCE_S)) as database, database:
         database.execute("UPDATE item SET filling = 1")
+    node.wait_log("database shop", "do not match their checksums")
+    cluster.stop()
+    assert keep(cluster, node).returncode == 0
+    cluster.start()
     assert len(tenants.rows("shop")) == tenants.counts["shop"]
     tenants.add("shop")
     tenants.check()

@@ -182,17 +182,22 @@ def test_when_all_copies_are_damaged_none_is_spread(make_cluster):
     assert [read_page(node, number) for node in cluster] == pages
 
 
-def test_the_only_copy_stays_in_use(make_cluster):
-    cluster = make_cluster(size=1)
+def test_a_flipped_bit_in_any_page_of_the_only_copy_changes_no_result(make_cluster):
+    cluster = make_cluster(size=1, flags=["--shutdown-delay-ms", "off"])
     fill(cluster)
     [node] = cluster
-    place = places_in(node)["overflow"]
-    node.terminate()
-    flip(node, *place)
-    cluster.start_node(node)
-    node.wait_log("is used again")
-    cluster.wait_writable(node, SUM_UP)
+    places = places_in(node)
+    for kind in ("interior", "leaf", "index", "overflow", "free"):
+        node.terminate()
+        flip(node, *places[kind])
+        cluster.start_node(node)
+        node.wait_unready("do not match their checksums")
+        node.terminate()
+        flip(node, *places[kind])
+        cluster.start_node(node)
+        cluster.wait_writable(node, SUM_UP)
     cluster.check_equal()
+    assert node.rows("SELECT DISTINCT notes FROM total") == [[TOTAL]]
 
 
 @pytest.mark.parametrize("role", ["leader", "follower"])

@@ -59,7 +59,7 @@ def test_nobody_gets_in_without_the_catalog_and_the_spare_copy(make_cluster: Mak
     assert attempt(node, "POST", "/v1/query", query).status_code == 503
 
 
-def test_lasting_damage_counts_as_repeated(make_cluster: MakeCluster) -> None:
+def test_lasting_damage_is_checked_once(make_cluster: MakeCluster) -> None:
     cluster = make_cluster(1, [*QUICK_STOP, "--restart-delay-ms", "30000"])
     tenants, [node] = Tenants(cluster, "shop"), cluster
     [[page]] = tenants.rows("main", "SELECT rootpage FROM sqlite_master WHERE name = 'item'")
@@ -72,9 +72,9 @@ def test_lasting_damage_counts_as_repeated(make_cluster: MakeCluster) -> None:
     def rests() -> bool:
         tenants.add("shop")
         attempt(node, "POST", "/v1/transactions", {"statements": [{"sql": "DELETE FROM item"}], "timeout_ms": 500})
-        return "failed again in the same way" in node.request("GET", "/readyz").text
+        return "do not match their checksums" in node.request("GET", "/readyz").text
     assert wait_until(rests, PATIENCE_S)
-    assert node.log().count("is used again") < 8
+    assert "is used again" not in node.log()
 
 
 def test_a_schema_change_makes_way_for_a_degrade(make_cluster: MakeCluster) -> None:

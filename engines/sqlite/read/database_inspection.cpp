@@ -8,6 +8,7 @@
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/import/plain_database.hpp"
 #include "engines/sqlite/legacy/cluster_meta.hpp"
+#include "engines/sqlite/pages/files/page_file.hpp"
 #include "engines/sqlite/pages/state/state_database.hpp"
 #include "engines/sqlite/schema/schema.hpp"
 
@@ -24,6 +25,13 @@ void add_state(const std::filesystem::path& file, const pages::OwnRow& row,
     state.add_digests(row.progress.elapsed_us, found.content);
     return {};
   });
+}
+
+std::uint64_t digest_of_pages(const std::filesystem::path& file, PageNumber own_page) {
+  pages::PageFile pages(file, pages::PageFile::Access::read);
+  std::string first_page;
+  pages.read(1, first_page);
+  return pages.compute_checksums(pages::layout_of(first_page, own_page)).digest();
 }
 
 bool has_table(SQLite::Database& database, const std::string& schema, const std::string& table) {
@@ -45,7 +53,10 @@ Result<InspectedDatabase> inspect_database(const std::filesystem::path& file) {
     if (pages::is_format_of_pages(format)) row = pages::load_own_row(database);
     if (!format) row = find_plain_row(file);
     found.meta = row ? meta_of(*row) : load_meta(database);
-    if (row) add_state(file, *row, found);
+    if (!row) return found;
+    add_state(file, *row, found);
+    found.has_changed_pages =
+        digest_of_pages(file, format ? pages::find_own_page(database) : 0) != row->pages_digest;
     return found;
   });
 }

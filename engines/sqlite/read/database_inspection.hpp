@@ -14,6 +14,8 @@ struct InspectedDatabase {
   // nullopt if the database has never belonged to a cluster.
   std::optional<ClusterMeta> meta;
   ContentDigest content;
+  // Its pages do not match their checksums, although SQLite finds no damage.
+  bool has_changed_pages = false;
 };
 
 // Errors: corrupt (the file is damaged), io_error.

@@ -145,7 +145,15 @@ Result<void> PageCopy::write_meta(const ClusterMeta& meta) {
   return level(std::move(next), {.membership = meta.membership, .accounts = meta.accounts});
 }
 
-Result<void> PageCopy::trust_content() {
+Result<void> PageCopy::trust_content(bool accepts_changes) {
+  Checksums found = file_.compute_checksums(layout());
+  file_.commit();
+  const bool is_same = found.digest() == row().pages_digest;
+  if (!is_same && !accepts_changes) {
+    return fail(ErrorCode::corrupt, "The pages of " + committed_->file.string() +
+                                        " do not match their checksums: the file is damaged, or "
+                                        "another program has changed it.");
+  }
   const Result<void> checked = guarded([this]() -> Result<void> {
     if (state_) state_->database().check_pages();
     return {};
@@ -153,12 +161,10 @@ Result<void> PageCopy::trust_content() {
   if (!checked && checked.error().code != ErrorCode::quarantined) return checked;
   if (!checked || !check_row_is_known()) {
     return fail(ErrorCode::corrupt, "The file " + state_file_of(committed_->file).string() +
-                                        " is damaged beyond repair. Start a new cluster, and "
-                                        "restore the database file into it.");
+                                        " is damaged beyond repair. If you move it and its -wal "
+                                        "file away, the database continues without its "
+                                        "idempotency keys, history and webhooks.");
   }
-  Checksums found = file_.compute_checksums(layout());
-  file_.commit();
-  const bool is_same = found.digest() == row().pages_digest;
   if (is_same && distrust_.empty() && watch_.check_unchanged()) return {};
   if (row().has_accounts && read_meta().accounts.empty()) {
     return fail(ErrorCode::corrupt, ErrorReason::accounts_lost,

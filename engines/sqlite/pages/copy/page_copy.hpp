@@ -55,8 +55,9 @@ class PageCopy final : public SqliteCopy {
   void empty_log() override;
 
   // These work as in EngineReplica, but trust_content() does not check that the file is sound.
+  // Without `accepts_changes`, it is confirm_content().
   EntryRange missing_entries() const;
-  Result<void> trust_content();
+  Result<void> trust_content(bool accepts_changes);
   // Whether the pages are as trust_content() has found them, and not as the log has left them.
   bool has_left_log();
   bool lacks_stamp() const { return lacks_stamp_; }

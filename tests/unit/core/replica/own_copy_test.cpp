@@ -10,7 +10,6 @@ namespace {
 
 struct Condition {
   bool is_damaged = false;
-  bool can_be_trusted = true;
   std::uint64_t faults = 0;
   bool reindex_helps = true;
   int reindexed = 0;
@@ -50,11 +49,6 @@ class AilingEngine final : public MemoryEngine {
     }
     return MemoryEngine::prepare(known, limits);
   }
-  Result<void> trust_content() override {
-    if (!condition_.can_be_trusted) return fail(ErrorCode::corrupt, "It is not a database.");
-    condition_.is_damaged = false;
-    return {};
-  }
   std::string guess_snapshot(std::uint64_t, std::size_t) const override { return "guess"; }
 
  private:
@@ -63,10 +57,9 @@ class AilingEngine final : public MemoryEngine {
 };
 
 struct Ailing : LoneNode {
-  void start_with(bool trusts_content) {
+  void start() {
     auto all = options("a", std::move(log), std::make_unique<AilingEngine>(content, condition));
     all.timing.compare_every = std::chrono::seconds(2);
-    all.trusts_content = trusts_content;
     node = DbNode::open(std::move(all)).value();
     node->start();
     executor.run();
@@ -85,7 +78,7 @@ struct Ailing : LoneNode {
 };
 
 TEST_CASE_FIXTURE(Ailing, "a leader whose pages do not match quarantines itself") {
-  start_with(false);
+  start();
   compare();
   CHECK_FALSE(observer.down);
   condition.is_damaged = true;
@@ -95,20 +88,8 @@ TEST_CASE_FIXTURE(Ailing, "a leader whose pages do not match quarantines itself"
   CHECK(observer.down->message.contains("Page 7"));
 }
 
-TEST_CASE_FIXTURE(Ailing, "the only copy stays in use, even if it cannot be taken for right") {
-  condition.is_damaged = true;
-  SUBCASE("sound") {}
-  SUBCASE("unsound") {
-    condition.can_be_trusted = false;
-  }
-  start_with(true);
-  compare();
-  CHECK_FALSE(observer.down);
-  CHECK(node->view().detail.contains("Restore a backup") == !condition.can_be_trusted);
-}
-
 TEST_CASE_FIXTURE(Ailing, "indexes with faults are rebuilt through the log") {
-  start_with(false);
+  start();
   condition.faults = 2;
   compare();
   CHECK(node->view().detail.contains("REINDEX has rebuilt them"));
@@ -122,7 +103,7 @@ TEST_CASE_FIXTURE(Ailing, "indexes with faults are rebuilt through the log") {
 }
 
 TEST_CASE_FIXTURE(Ailing, "a rebuild that does not help is reported, and not repeated") {
-  start_with(false);
+  start();
   condition.faults = 2;
   condition.reindex_helps = false;
   for (int i = 0; i < 5; ++i) compare();
@@ -134,7 +115,7 @@ TEST_CASE_FIXTURE(Ailing, "a rebuild that does not help is reported, and not rep
 TEST_CASE_FIXTURE(Ailing, "after a snapshot that does not match its digest, all is fetched") {
   membership.put({.id = "b"});
   REQUIRE(log->install({}, membership));
-  start_with(false);
+  start();
   const auto offer_and_see_request = [this] {
     const SnapshotOffer offer{
         .term = 5, .base = {.index = 9, .term = 1}, .commit = 9, .membership = membership};

@@ -1,0 +1,131 @@
+"""A damaged page of the only copy is never served or backed up, and the way back that the status names works."""
+
+import contextlib
+import sqlite3
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+from backups import EVERY, report, run, wait_for_backup
+from conftest import Server
+from one_node import BALANCE, NAMES, OneNode
+from test_databases import Tenant, create
+
+MakeServer = Callable[..., Server]
+FLIPPED = b"balance 9000"
+RESTORE = "move their files away, and run `quorate restore --from BACKUP --db FILE`"
+RECOVER = "Without a backup, leave the files in place, and run `quorate recover`"
+each_database = pytest.mark.parametrize("name", NAMES)
+
+
+def overwrite(file: Path, old: bytes, new: bytes) -> None:
+    with file.open("r+b") as opened:
+        opened.seek(opened.read().index(old))
+        opened.write(new)
+
+
+def flip(node: OneNode, name: str, runs: bool) -> None:
+    """The stop moves the page from the WAL into the file, and empties the caches."""
+    node.stop()
+    if runs:
+        node.server.start()
+    overwrite(node.files[name], BALANCE, FLIPPED)
+    if not runs:
+        node.start()
+
+
+def check_is_refused(node: OneNode, name: str) -> None:
+    def is_refused() -> bool:
+        response = node.read(name)
+        assert FLIPPED not in response.content
+        return response.status_code == 503 and RESTORE in response.text
+    node.server.wait_for(is_refused)
+    assert RECOVER in node.wait_for_failure(RESTORE)
+    assert node[name].get("/v1/backup", params={"consistency": "local"}).status_code == 503
+    assert node.server.put("/v1/databases/fork", {"from": name}).status_code == 503
+    node.check(*(other for other in NAMES if other != name))
+
+
+@each_database
+@pytest.mark.parametrize("runs", [True, False], ids=["running", "stopped"])
+def test_the_backup_has_the_data_and_never_the_damage(make_server: MakeServer, tmp_path: Path, name: str,
+                                                      runs: bool) -> None:
+    node = OneNode(make_server, tmp_path, backs_up=True)
+    node.check()
+    wait_for_backup(node.server)
+    flip(node, name, runs)
+    check_is_refused(node, name)
+    node.restore_backup()
+    node.check()
+    node.wait_for_health()
+
+
+@each_database
+def test_without_a_backup_recover_names_the_damage_and_keeps_the_rest(make_server: MakeServer, tmp_path: Path,
+                                                                      name: str) -> None:
+    node = OneNode(make_server, tmp_path)
+    node.check()
+    flip(node, name, runs=True)
+    check_is_refused(node, name)
+    node.stop()
+    # No request reads the page after this start.
+    node.start()
+    node.wait_for_failure(RECOVER)
+    node.stop()
+    listed = run("recover", *node.flags)
+    assert f"damaged or changed pages of database {name} " in listed.stdout and "--keep" in listed.stdout
+    assert run("recover", *node.flags, "--keep", "n1", "--yes").returncode == 0
+    node.start()
+    node.check(name, balance=FLIPPED)
+    node.check(*(other for other in NAMES if other != name))
+    node.wait_for_health()
+
+
+@each_database
+def test_a_first_snapshot_finds_the_damage(make_server: MakeServer, tmp_path: Path, name: str) -> None:
+    node = OneNode(make_server, tmp_path)
+    node.server.flags = (*node.flags, "--backup-to", node.place, *EVERY)
+    flip(node, name, runs=False)
+    node.wait_for_failure(RESTORE)
+    node.server.wait_for(lambda: report(node.server).get("databases", {}).get("unrestorable") == [name])
+    assert run("restore", "--from", node.place, "--database", name, "--db", tmp_path / "copy.db").returncode == 1
+
+
+@pytest.mark.parametrize("name", NAMES[:2])
+def test_a_sound_file_that_is_put_back_is_served(make_server: MakeServer, tmp_path: Path, name: str) -> None:
+    node = OneNode(make_server, tmp_path)
+    flip(node, name, runs=False)
+    check_is_refused(node, name)
+    node.stop()
+    overwrite(node.files[name], FLIPPED, BALANCE)
+    node.start()
+    node.check()
+    node.wait_for_health()
+    assert not list(node.directory.rglob("*.quarantined"))
+
+
+@pytest.mark.parametrize("name", NAMES[:2])
+def test_copies_that_differ_without_a_majority_fail_the_status_and_reach_no_backup(
+        make_server: MakeServer, tmp_path: Path, name: str) -> None:
+    flags = ("--db", tmp_path / "n1/data.db", "--db", tmp_path / "n2/data.db")
+    server = make_server(*flags)
+    create(server, "shop")
+    body = {"statements": [{"sql": "CREATE TABLE t (a)"}]}
+    assert Tenant(server, name).post("/v1/transactions", body, headers={"Idempotency-Key": "once"}).ok
+    assert server.stop() == 0
+    # Only a state that an earlier release has written can differ without failing a checksum.
+    [state] = (tmp_path / "n1").glob("data.db-state" if name == "main" else "data.db-databases/*.db-state")
+    with contextlib.closing(sqlite3.connect(state)) as database:
+        database.executescript("""CREATE TABLE IF NOT EXISTS unstamped (mark TEXT PRIMARY KEY) WITHOUT ROWID;
+            INSERT INTO unstamped VALUES ('written without checksums'); DELETE FROM outcomes;""")
+    server.start()
+    server.wait_for(lambda: (status := run("status", "--url", server.url, "--json")).returncode == 1
+                    and "run `quorate recover` to choose a copy" in status.stdout
+                    or not Tenant(server, name).verify())
+    assert Tenant(server, name).get("/v1/backup").status_code == 503
+    assert run("config", "set", "backup-to", tmp_path / "backups", "--url", server.url).returncode == 0
+    server.wait_for(lambda: "no majority agrees" in report(server).get("detail", ""))
+    assert server.stop() == 0
+    assert run("recover", *flags, "--keep", "n2", "--yes").returncode == 0
+    server.start().wait_caught_up()
+    assert Tenant(server, name).post("/v1/transactions", body, headers={"Idempotency-Key": "once"}).ok
