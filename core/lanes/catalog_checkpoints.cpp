@@ -78,6 +78,15 @@ void CatalogCheckpoints::hurry() {
   is_hurried_ = true;
 }
 
+void CatalogCheckpoints::check_file() {
+  const std::lock_guard file_lock(file_mutex_);
+  if (is_file_final_) return;
+  const auto found = read_catalog_file(store_.disk(), store_.catalog_file());
+  if (!found || !*found || (*found)->instance != node_.instance() ||
+      (*found)->catalog.position().index != index_)
+    hurry();
+}
+
 bool CatalogCheckpoints::is_due(std::int64_t now_us) const {
   const std::lock_guard lock(mutex_);
   if (is_under_way_ || now_us < not_before_us_) return false;

@@ -54,6 +54,8 @@ class CatalogCheckpoints {
   void forget(DatabaseId id) { note_flushed(id, std::numeric_limits<Index>::max()); }
   // Makes the next checkpoint due.
   void hurry();
+  // The same, if the file is not that of the last checkpoint. Blocks.
+  void check_file();
 
   bool is_due(std::int64_t now_us) const;
   // Begins a checkpoint, unless one is under way. Returns what it waits for.

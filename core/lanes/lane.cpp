@@ -64,6 +64,9 @@ ReplicaHost Lane::replica_host() {
 }
 
 Lane::~Lane() {
+  // No other node could replace them.
+  if (was_trusted_ && is_only_data_node(cluster_.membership, node_.id()))
+    replica_.put_back_files_on_close();
   std::vector<Submission> untouched = replica_.close_writes();
   if (format_) format_->start_over();
   replica_.close_reads(database_not_open(node_.id(), "The database was closed. Retry shortly."));

@@ -147,6 +147,7 @@ class Lane final : private HealthListener,
   const Position proposed_;
   ClusterState cluster_;
   NodeHealth health_;
+  const bool was_trusted_ = health_.is_running();
   SpaceKeeper disks_;
   LaneSpace space_;
   Replica replica_;

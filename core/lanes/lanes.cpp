@@ -310,6 +310,30 @@ void Lanes::submit(Submission&& submission) {
 
 // --- health ---
 
+void Lanes::check_catalog_file() {
+  if (host_.is_active && has_databases_ && catalog_.is_known())
+    host_.pool.post([this] { checkpoints_.check_file(); });
+}
+
+void Lanes::check_database_files() {
+  if (!host_.is_active || !has_databases_) return;
+  host_.pool.post([this] {
+    const auto used = catalog_.read([](const Catalog& catalog) {
+      std::vector<DatabaseId> ids;
+      for (const auto& [id, record] : catalog.records()) {
+        if (record.last != record.created) ids.push_back(id);
+      }
+      return ids;
+    });
+    const std::int64_t deadline_us =
+        host_.node.now_us() + to_us(host_.node.limits().default_timeout);
+    for (const DatabaseId id : used) {
+      if (is_stopped_ || host_.store.bytes(id) != 0 || table_.lacks(id)) continue;
+      table_.visit(id, {.deadline_us = deadline_us, .visit = [](const Result<Lane*>&) {}});
+    }
+  });
+}
+
 std::optional<std::int64_t> Lanes::lacks_since_us() const {
   if (!catalog_.is_known()) return 0;
   const LaneShortfall shortfall = table_.shortfall();

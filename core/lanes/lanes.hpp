@@ -68,6 +68,11 @@ class Lanes {
 
   // --- health ---
 
+  // Has the catalog stored again soon, unless its file is the one that was stored last.
+  void check_catalog_file();
+  // Has the databases opened whose file is missing, so that they are repaired or reported.
+  void check_database_files();
+
   bool is_delivering() const { return host_.is_active && !is_stopped_; }
   // Whether it lacks the catalog, or databases that came with it.
   bool is_fetching() const { return !catalog_.is_known() || table_.shortfall().new_ones != 0; }

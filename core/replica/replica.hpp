@@ -171,6 +171,8 @@ class Replica {
   void stop(const Error& why);
   // The lane has gone down: drops what is not applied, and returns or fails every write.
   void abandon_writes();
+  // See EngineReplica::put_back_files_on_close().
+  void put_back_files_on_close() { engine_->put_back_files_on_close(); }
   // Once the executors have stopped: fails the writes in flight, and returns those that can be
   // retried on another node.
   std::vector<Submission> close_writes();

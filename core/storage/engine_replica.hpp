@@ -78,6 +78,9 @@ class EngineReplica {
 
   // Returns the damage or failure that the engine knows of, if any.
   virtual Result<void> check_health() = 0;
+  // When the engine is destroyed, it puts back those of its open files that have been removed,
+  // renamed or replaced, as far as it can. What has taken their place is kept beside them.
+  virtual void put_back_files_on_close() {}
   // Trusts the copy again, if its content is still what the log has left. Mends what else it can.
   // Slow. Errors: corrupt (the content has changed, or the rest cannot be mended), io_error,
   // disk_full.

@@ -63,6 +63,9 @@ class FileLogStore final : public LogStore {
   Result<LogCheck> check(std::uint64_t from) override;
   std::uint64_t bytes() override;
 
+  // See LogSegments::guard().
+  Result<const SegmentGuard*> guard() { return segments_->guard(); }
+
   const LogIdentity& identity() const { return owner_.identity; }
   // Errors: those of write().
   Result<void> set_identity(const LogIdentity& identity);

@@ -235,6 +235,7 @@ Result<LogOffset> LogSegments::append(std::string_view content) {
   if (auto synced = last_->sync(); !synced) return fail(synced);
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
   write_histograms().log_syncs.add(took.count());
+  if (auto in_place = check_in_place(); !in_place) return fail(in_place);
   file_bytes_ = std::max(file_bytes_, size);
   failed_ = false;
   const LogOffset place = std::exchange(end_, end_ + sizeof(head) + content.size());
@@ -253,9 +254,14 @@ void LogSegments::seal() {
 
 // The file's name must be durable before a frame is written to the file.
 Result<void> LogSegments::begin_segment() {
+  // Another directory may have taken the place of the log's.
+  if (auto in_place = check_in_place(); !in_place) return in_place;
   auto file = disk().open(path_of(end_), Disk::Access::start_over);
   if (!file) return fail(file);
   if (auto synced = disk().sync_directory(directory_); !synced) return synced;
+  if (guard_) {
+    if (auto added = guard_->add(path_of(end_)); !added) return added;
+  }
   last_ = std::move(*file);
   starts_.push_back(end_);
   file_bytes_ = 0;
@@ -314,12 +320,14 @@ Result<void> LogSegments::remove_before(LogOffset frame) {
   // All commits wait for this thread, so it frees the space itself only if that may be needed soon.
   constexpr std::uint64_t kAmpleFreeBytes = 1024UL * 1024 * 1024;
   const fs::path path = path_of(starts_.front());
+  if (auto in_place = check_in_place(); !in_place) return in_place;
   std::unique_ptr<DiskFile> file;
   if (last_->descriptor() >= 0 && options_.space != nullptr &&
       options_.space->has_free(kAmpleFreeBytes))
     file = disk().open(path, Disk::Access::write).value_or(nullptr);
   if (auto removed = disk().remove(path); !removed) return removed;
   starts_.erase(starts_.begin());
+  if (guard_) guard_->drop_first();
   // A later segment must not be gone while this one still exists.
   if (auto synced = disk().sync_directory(directory_); !synced) return synced;
   if (file) close_in_background(std::move(file));
@@ -329,6 +337,14 @@ Result<void> LogSegments::remove_before(LogOffset frame) {
 bool LogSegments::is_removal_urgent(LogOffset frame) const {
   if (starts_.size() < 2 || starts_[1] > frame) return false;
   return starts_.front() < damaged_end_ || (options_.space != nullptr && options_.space->is_low());
+}
+
+Result<const SegmentGuard*> LogSegments::guard() {
+  SegmentGuard guard;
+  for (const LogOffset start : starts_) {
+    if (auto added = guard.add(path_of(start)); !added) return fail(added);
+  }
+  return &guard_.emplace(std::move(guard));
 }
 
 fs::path LogSegments::path_of(LogOffset start) const {

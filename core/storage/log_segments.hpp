@@ -32,6 +32,7 @@
 
 #include "core/consensus/rules.hpp"
 #include "core/storage/disk.hpp"
+#include "core/storage/segment_guard.hpp"
 #include "core/storage/space_reserve.hpp"
 #include "core/util/error.hpp"
 #include "core/util/random_number.hpp"
@@ -112,6 +113,10 @@ class LogSegments {
 
   LogOffset end() const { return end_; }
 
+  // From now on, append() fails unless a restart would find its frame. Requires the system's disk.
+  // The result lives as long as this object. Errors: io_error.
+  Result<const SegmentGuard*> guard();
+
  private:
   struct Head {
     std::array<char, 8> magic;
@@ -155,6 +160,7 @@ class LogSegments {
   Result<void> take_space(std::size_t content_bytes);
   Result<void> write_with_room(auto write);
   void seal();
+  Result<void> check_in_place() const { return guard_ ? guard_->check_last() : Result<void>(); }
   std::filesystem::path path_of(LogOffset start) const;
 
   std::filesystem::path directory_;
@@ -166,6 +172,7 @@ class LogSegments {
   std::vector<LogOffset> starts_;
   // The last segment, to which frames are appended.
   std::unique_ptr<DiskFile> last_;
+  std::optional<SegmentGuard> guard_;
   // The next frame begins a new segment.
   bool leaves_ = false;
   // Size of the last segment's file, including zeros.

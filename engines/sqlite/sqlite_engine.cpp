@@ -118,6 +118,10 @@ Result<void> SqliteEngine::check_foreign() {
   return guarded([this] { return quorate::check_foreign(file_->path); });
 }
 
+void SqliteEngine::put_back_files_on_close() {
+  if (copy_ != nullptr) copy_->put_back_files_on_close();
+}
+
 // No damage erases just the stamp of a sound file: the user has vacuumed or replaced it.
 Result<void> SqliteEngine::confirm_content() {
   return reopen_and_trust(copy_ != nullptr && copy_->lacks_stamp());

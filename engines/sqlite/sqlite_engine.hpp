@@ -30,6 +30,7 @@ class SqliteEngine : public ReplicatedEngine, public SnapshotSource, public Grou
   Result<void> write_meta(const ClusterMeta& meta) override;
   Result<bool> is_empty() override;
   Result<void> check_foreign() override;
+  void put_back_files_on_close() override;
   Result<void> confirm_content() override;
   Result<void> trust_content() override;
   ClusterFormat format() const override;

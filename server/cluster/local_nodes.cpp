@@ -56,8 +56,7 @@ void log_database_down(const NodeId& node, const DatabaseInfo& database, NodeSta
   const std::string name = database.name + " (" + database_id_text(database.id) + ")";
   if (state == NodeState::installing) return spdlog::info("database {}: {}", name, why.message);
   spdlog::error("database {} on node {} {}: {}", name, node,
-                state == NodeState::quarantined ? "is quarantined" : "is down",
-                why.message);
+                state == NodeState::quarantined ? "is quarantined" : "is down", why.message);
 }
 
 }  // namespace
@@ -191,9 +190,15 @@ Result<void> LocalNodes::Impl::open_node(const std::string& id) {
     return fail(ErrorCode::not_found, "The files of node " + id +
                                           " are gone, or were never a member's. It joins the "
                                           "cluster when this process is started again.");
+  const Result<const SegmentGuard*> guard = files->log->guard();
+  if (!guard) return fail(guard);
   auto runtime = node.witness ? open_witness(node, std::move(*files))
                               : open_data_node(node, std::move(*files));
   if (!runtime) return fail(runtime);
+  runtime->watch = std::make_unique<NodeFileWatch>(
+      node, **guard, runtime->node.get(), *runtime->consensus, [this, id](const Error& why) {
+        executor.post([this, id, why] { replace(id, NodeState::failed, why); });
+      });
   runtimes.emplace(id, std::move(*runtime));
   return {};
 }
@@ -208,6 +213,11 @@ void LocalNodes::Impl::stop_node(const std::string& id, const std::string& state
   transport.detach(id);
   coordinator->detach(id, state, detail);
   runtime.stop_threads();
+  if (const std::optional<std::string> advice = runtime.watch->rescue_lost_log()) {
+    spdlog::error("node {}: {}", id, *advice);
+    coordinator->detach(id, "failed", *advice);
+    without_log.insert(id);
+  }
   const bool has_database = runtime.node != nullptr;
   const auto view =
       has_database ? runtime.node->consensus_view() : runtime.witness->consensus_view();

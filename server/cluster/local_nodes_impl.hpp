@@ -17,6 +17,7 @@
 #include "server/cluster/cluster_files.hpp"
 #include "server/cluster/cluster_log.hpp"
 #include "server/cluster/local_nodes.hpp"
+#include "server/cluster/node_file_watch.hpp"
 
 namespace quorate {
 
@@ -28,6 +29,7 @@ struct Runtime {
   // Exactly one of these is set.
   std::unique_ptr<DbNode> node;
   std::unique_ptr<WitnessNode> witness;
+  std::unique_ptr<NodeFileWatch> watch;
   std::unique_ptr<ThreadExecutor> consensus;
   std::unique_ptr<ThreadExecutor> writer;
   std::unique_ptr<GrowingPool> readers;
@@ -111,6 +113,8 @@ struct LocalNodes::Impl {
   // Nodes that are up.
   std::map<std::string, Runtime> runtimes;
   std::set<std::string> joining;
+  // Nodes that have lost their log while they ran. They stay down, and create no new one.
+  std::set<std::string> without_log;
   std::map<std::string, Failure> last_quarantine;
   // The members that each node knew when it was stopped.
   std::map<std::string, Membership> last_members;

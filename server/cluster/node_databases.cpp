@@ -40,9 +40,10 @@ std::optional<DatabaseId> database_of_file(std::string_view name) {
   return end == std::string_view::npos ? std::nullopt : parse_database_id(name.substr(0, end));
 }
 
+// A missing parent has been removed or renamed under the node, and may be about to come back.
 Result<void> create_durable_directory(const fs::path& directory) {
   std::error_code error;
-  fs::create_directories(directory, error);
+  fs::create_directory(directory, error);
   if (!error) return sync_directory(directory_of(directory));
   errno = error.value();
   return file_error("create", directory);

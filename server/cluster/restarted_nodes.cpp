@@ -81,7 +81,7 @@ void LocalNodes::Impl::elect_at_once() {
 void LocalNodes::Impl::try_again(const std::string& id, std::chrono::milliseconds delay) {
   executor.post_at(executor.now_us() + to_us(delay), [this, id, delay] {
     const std::lock_guard lock(mutex);
-    if (runtimes.contains(id)) return;
+    if (runtimes.contains(id) || without_log.contains(id)) return;
     const auto opened = open_node(id);
     if (opened) {
       runtimes.at(id).start();

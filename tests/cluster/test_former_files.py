@@ -189,10 +189,10 @@ def test_a_running_node_whose_files_are_deleted_gets_them_back(make_cluster, rol
         shutil.rmtree(path) if path.is_dir() else path.unlink()
     for number in range(2, 30):
         cluster.wait_writable(other, f"INSERT OR IGNORE INTO t VALUES ({number})")
-        seen = node.query("SELECT count(*) FROM t")
-        assert seen.status_code in (200, 500, 503), f"an empty database took the place of the deleted one: {seen.text}"
+        seen = node.query("SELECT count(*) FROM t", timeout_ms=100)
+        assert seen.status_code in (200, 500, 503, 504), f"an empty database took the place of the deleted one: {seen.text}"
         assert seen.status_code != 200 or seen.json()["rows"][0][0] >= number
-    node.wait_unready("are gone")
+    node.wait_unready("Without its log, the node stays down")
     stop(node)
     node.start()
     cluster.wait_ready()

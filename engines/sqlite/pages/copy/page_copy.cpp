@@ -3,6 +3,7 @@
 #include <sqlite3.h>
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "core/storage/file.hpp"
@@ -108,12 +109,24 @@ Result<void> PageCopy::create(const std::filesystem::path& file, PageNumber own_
 PageCopy::~PageCopy() {
   release();
   readers_->ledger().reset({});
+  // If this fails, the next start reports the missing files.
+  if (puts_back_files_) std::ignore = guarded([this] { return put_back_files(); });
   if (!committed_->is_level) return;
   // Without it, the log is replayed.
   [[maybe_unused]] const auto flushed = guarded([this]() -> Result<std::uint64_t> {
     if (auto healthy = check_health(); !healthy) return fail(healthy);
     return flush();
   });
+}
+
+Result<void> PageCopy::put_back_files() {
+  if (!state_ || (watch_.is_in_place() && state_->watch().is_in_place())) return {};
+  end_reading();
+  // Without it, the log is replayed.
+  if (committed_->is_level) std::ignore = guarded([this] { return flush(); });
+  const Result<void> database = watch_.put_back();
+  const Result<void> state = state_->watch().put_back();
+  return database ? state : database;
 }
 
 // Only the state of a plain database says whose it is.

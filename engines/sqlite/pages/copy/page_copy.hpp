@@ -58,6 +58,7 @@ class PageCopy final : public SqliteCopy {
   // Without `accepts_changes`, it is confirm_content().
   EntryRange missing_entries() const;
   Result<void> trust_content(bool accepts_changes);
+  void put_back_files_on_close() { puts_back_files_ = true; }
   // Whether the pages are as trust_content() has found them, and not as the log has left them.
   bool has_left_log();
   bool lacks_stamp() const { return lacks_stamp_; }
@@ -89,6 +90,7 @@ class PageCopy final : public SqliteCopy {
 
  private:
   void open_state();
+  Result<void> put_back_files();
   bool file_is_ahead() const { return progress_.applied.index < row().progress.applied.index; }
   bool has_checksums_of_file() const { return checksums().digest() == row().pages_digest; }
   Result<void> check_trusted();
@@ -125,6 +127,7 @@ class PageCopy final : public SqliteCopy {
   std::uint64_t log_base_;
   bool is_writing_ = false;
   bool lacks_stamp_ = false;
+  bool puts_back_files_ = false;
 };
 
 }  // namespace quorate::pages

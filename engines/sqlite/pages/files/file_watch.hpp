@@ -6,6 +6,7 @@
 #include <SQLiteCpp/Database.h>
 
 #include <cstdint>
+#include <filesystem>
 
 #include "engines/sqlite/pages/files/write_ahead_log.hpp"
 #include "engines/sqlite/pages/layout/page_layout.hpp"
@@ -29,8 +30,17 @@ class FileWatch {
   Result<void> check_unchanged();
   // Error: quarantined, if the file or its log has been moved, replaced or deleted.
   Result<void> check_in_place() const;
+  // The same, but a file that was emptied counts as in place.
+  bool is_in_place() const { return !has_moved() && !log_.is_deleted(); }
+  // Unless it is in place, gives the file's path all that the connection sees, durably. Another
+  // file at that path gets the suffix `.unused`. No connection may be in a transaction, and all
+  // must be closed next. Errors: disk_full, io_error.
+  Result<void> put_back();
 
  private:
+  bool has_moved() const;
+  Result<void> copy_open_file(const std::filesystem::path& target) const;
+
   SQLite::Database& database_;
   WriteAheadLog& log_;
   const std::uint32_t others_commits_;

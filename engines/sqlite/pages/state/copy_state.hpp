@@ -18,6 +18,7 @@ class CopyState {
   explicit CopyState(const std::filesystem::path& file, const Footprint& footprint = {});
 
   StateDatabase& database() { return database_; }
+  FileWatch& watch() { return watch_; }
   // Valid until a write fails.
   HistoryKeeper& history();
   // The state has this entry and all before it, and perhaps later ones that do not change it.
