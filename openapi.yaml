@@ -5921,6 +5921,10 @@ paths:
         time, for which they stop serving for about a second, or for as long as their disks take to copy the file. Nodes that
         are away do so when they are back. Requests that are under way at that moment may fail with `node_unavailable`.
 
+        First, the present data is saved as the database `NAME.before-restore-DATE-ID`, which stays until an admin of the
+        cluster deletes it. If that fails, as on a witness or a full disk, nothing is restored. Writes that follow the fork
+        are in neither database, so stop the clients first.
+
         All Idempotency-Keys are forgotten, also those from before the backup. A request that is sent again runs again.
 
         The file is checked as a whole before it replaces anything. It is refused, and nothing changes, if it is damaged,
@@ -5958,9 +5962,15 @@ paths:
                     type: integer
                     format: int64
                     minimum: 1
+                  fork:
+                    description: |
+                      The name of the database that has the former data. Missing if `quorate volume restore` has sent
+                      the request, and has saved a fork itself.
+                    type: string
               example:
                 index: 4812
                 bytes: 1048576
+                fork: shop.before-restore-20260501-3f9a1c07
         '400':
           $ref: '#/components/responses/BadRequest'
         '401':

@@ -24,12 +24,16 @@ using HandlerResult = boost::asio::awaitable<Result<HttpResponse>>;
 //
 // Serves a route of data, in the database that the request is for.
 using DataHandler = HandlerResult (*)(const ServedDatabase& served, const HttpRequest& request);
+// The same, for one that also creates a database.
+using DataAndClusterHandler = HandlerResult (*)(const ClusterServices& services,
+                                                const ServedDatabase& served,
+                                                const HttpRequest& request);
 // Serves a route about the cluster or this process.
 using ClusterHandler = HandlerResult (*)(const ClusterServices& services,
                                          const HttpRequest& request);
 // Serves what is the same everywhere, such as a page.
 using PlainHandler = HandlerResult (*)(const HttpRequest& request);
-using Handler = std::variant<DataHandler, ClusterHandler, PlainHandler>;
+using Handler = std::variant<DataHandler, DataAndClusterHandler, ClusterHandler, PlainHandler>;
 
 // merge_patch also accepts plain JSON. file and ndjson are uploads, of bytes and of lines, which
 // the handler reads as they arrive (HttpRequest::upload).
@@ -66,7 +70,8 @@ struct Route {
 
 // Whether the route is served for each database.
 inline bool is_of_data(const Route& route) {
-  return std::holds_alternative<DataHandler>(route.handler);
+  return std::holds_alternative<DataHandler>(route.handler) ||
+         std::holds_alternative<DataAndClusterHandler>(route.handler);
 }
 
 struct RouteMatch {

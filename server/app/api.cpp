@@ -250,6 +250,8 @@ HandlerResult Api::call_handler(const HttpRequest& request) const {
   const Handler& handler = request.route->handler;
   if (const auto* const of_data = std::get_if<DataHandler>(&handler))
     return (*of_data)(*request.database, request);
+  if (const auto* const of_both = std::get_if<DataAndClusterHandler>(&handler))
+    return (*of_both)(services_, *request.database, request);
   if (const auto* const of_cluster = std::get_if<ClusterHandler>(&handler))
     return (*of_cluster)(services_, request);
   return std::get<PlainHandler>(handler)(request);

@@ -64,7 +64,8 @@ function Restore({ session }) {
                 onClick=${() => setAsking(true)}>Restore…</button>
       </div>
       ${done && html`
-        <div class="message is-good" role="status">Restored ${formatBytes(done.bytes)} at index ${done.index}.</div>`}
+        <div class="message is-good" role="status">Restored ${formatBytes(done.bytes)} at index ${done.index}.
+          ${done.fork && ` The former data is in the database ${done.fork}.`}</div>`}
     </section>
     ${isAsking && html`
       <${FormDialog} title=${`Replace everything in ${database}?`} action="Replace everything" isDangerous
@@ -73,7 +74,7 @@ function Restore({ session }) {
         <p>${nameTables(value.tables)}</p>
         <p>They are replaced with ${file.name} (${formatBytes(file.size)}). Users and tokens stay.</p>
         <p>${database === MAIN ? "All nodes stop serving for about a second." : "The other databases keep serving."}</p>
-        <p>Download a backup first if you may want to go back.</p>
+        <p>A fork of the present data is saved first.</p>
       <//>`}`;
 }
 

@@ -2,7 +2,6 @@
 
 #include <utility>
 
-#include "common/volumes/fork_name.hpp"
 #include "core/util/error_reason.hpp"
 #include "engines/sqlite/volumes/volume_schema.hpp"
 #include "server/api/admin/base_installation.hpp"
@@ -45,12 +44,11 @@ awaitable<Result<std::string>> hold_and_fork(const ClusterServices& services,
                                              const HttpRequest& request, const std::string& name,
                                              RestoreHold& hold) {
   if (auto taken = co_await hold.take(); !taken) co_return fail(taken);
-  const NewDatabase fork{.name = new_fork_name(name, kBeforeRestore), .from = name};
-  if (auto forked = co_await create_database(services, request, fork); !forked)
-    co_return fail(forked);
+  Result<std::string> fork = co_await fork_before_restore(services, request, name);
+  if (!fork) co_return fork;
   Result<void> confirmed = co_await hold.confirm();
-  if (confirmed) co_return fork.name;
-  confirmed.error().message += " The fork " + fork.name + " is left.";
+  if (confirmed) co_return fork;
+  confirmed.error().message += " The fork " + *fork + " is left.";
   co_return fail(confirmed);
 }
 

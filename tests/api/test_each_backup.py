@@ -53,7 +53,7 @@ class Pair:
         return [value for value, in restored_rows(self.place, file, ROWS, "--database", name, *options)]
 
     def parts(self) -> list[Path]:
-        return sorted(self.place.glob("*/part-*" if self.name == "main" else "*/databases/*"))
+        return sorted(self.place.glob("*/part-*" if self.name == "main" else f"*/databases/{self.file.stem}-*"))
 
     def wait_for_others(self, index: int) -> dict:
         return self.server.wait_for(lambda: (backup := report(self.server)).get("databases", {}).get("index", 0)

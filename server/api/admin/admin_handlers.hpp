@@ -43,7 +43,8 @@ HandlerResult delete_database(const ClusterServices& services, const HttpRequest
 
 // handle_backup.cpp
 HandlerResult get_backup(const ServedDatabase& served, const HttpRequest& request);
-HandlerResult post_restore(const ServedDatabase& served, const HttpRequest& request);
+HandlerResult post_restore(const ClusterServices& services, const ServedDatabase& served,
+                           const HttpRequest& request);
 
 // handle_vacuum.cpp
 HandlerResult get_vacuum(const ServedDatabase& served, const HttpRequest& request);

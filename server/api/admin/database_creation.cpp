@@ -4,6 +4,7 @@
 #include <optional>
 #include <utility>
 
+#include "common/volumes/fork_name.hpp"
 #include "core/util/digest.hpp"
 #include "core/util/random_number.hpp"
 #include "server/api/database_description.hpp"
@@ -95,7 +96,7 @@ class DatabaseCreation {
 
   // The one place that knows where the data of a new database comes from.
   awaitable<Result<void>> make_base(PendingBase& base) {
-    if (request_.upload != nullptr) co_return co_await base.receive();
+    if (wanted_.from.empty()) co_return co_await base.receive();
     if (wanted_.at) co_return co_await copy_from_backup(base);
     const Result<DatabaseInfo> info = co_await find_in_catalog(services_, request_, wanted_.from);
     if (!info) co_return fail(info);
@@ -150,6 +151,14 @@ awaitable<Result<DatabaseInfo>> create_database(const ClusterServices& services,
   if (!key) co_return fail(key);
   DatabaseCreation creation(services, request, std::move(wanted), *key);
   co_return co_await creation.run();
+}
+
+awaitable<Result<std::string>> fork_before_restore(const ClusterServices& services,
+                                                   const HttpRequest& request, std::string name) {
+  const NewDatabase fork{.name = volume::new_fork_name(name, volume::kBeforeRestore), .from = name};
+  DatabaseCreation creation(services, request, fork, std::nullopt);
+  if (auto forked = co_await creation.run(); !forked) co_return fail(forked);
+  co_return fork.name;
 }
 
 awaitable<Result<void>> check_has_copies(const ClusterServices& services) {

@@ -16,7 +16,7 @@ namespace quorate {
 
 struct NewDatabase {
   std::string name;
-  // The database to fork. Empty for an empty one, and if the request uploads a file.
+  // The database to fork. If empty, the request may upload a file.
   std::string from = {};
   // If set, `from` is taken from the continuous backup, as it was then.
   std::optional<BackupMoment> at = {};
@@ -30,6 +30,11 @@ struct NewDatabase {
 boost::asio::awaitable<Result<DatabaseInfo>> create_database(const ClusterServices& services,
                                                              const HttpRequest& request,
                                                              NewDatabase wanted);
+
+// Forks a database that is about to be restored, and returns the fork's name. Errors: as above.
+boost::asio::awaitable<Result<std::string>> fork_before_restore(const ClusterServices& services,
+                                                                const HttpRequest& request,
+                                                                std::string name);
 
 // A fork of the present reads the copy of its own process. Error: node_unavailable, on a witness.
 boost::asio::awaitable<Result<void>> check_has_copies(const ClusterServices& services);
