@@ -153,7 +153,9 @@ def test_readyz_shows_neither_the_name_of_a_damaged_database_nor_the_cause(make_
     def readyz():
         return node.request("GET", "/readyz").json().get("detail", "")
     assert wait_until(lambda: tenants.ids["private"] in readyz(), PATIENCE_S), readyz()
-    assert readyz().endswith(f"the database with the id {tenants.ids['private']}. The node's log says why.")
+    detail = readyz()
+    assert f"the database with the id {tenants.ids['private']}. The node's log says why." in detail
+    assert "private" not in detail and "checksum" not in detail
     node.wait_log("database private", "is quarantined")
 
 
