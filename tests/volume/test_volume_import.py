@@ -4,6 +4,7 @@ import contextlib
 import fcntl
 import os
 import select
+import shlex
 import signal
 import sqlite3
 import stat
@@ -104,6 +105,13 @@ def test_a_link_that_leaves_the_directory_is_refused(cluster, name, refusal, tmp
         (data / link).symlink_to(target.format(top=tmp_path))
     assert f"add `--local ./{next(iter(links))}`" in refusal(data)
     assert f'"{name}"' not in quorate(cluster, "db", "list", "--format", "json").stdout
+
+
+def test_the_advice_for_a_link_can_be_pasted_into_a_shell(host, refusal, tmp_path):
+    (data := tmp_path / "data").mkdir()
+    (data / "ann's [1] files*").symlink_to(tmp_path)
+    advice = refusal(data).rpartition("add `")[2].partition("`")[0]
+    host("--import", *shlex.split(advice), path=data)
 
 
 def test_links_that_stay_inside_or_that_local_names_are_imported(host, take_over, tmp_path):

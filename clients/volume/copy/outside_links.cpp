@@ -2,6 +2,8 @@
 
 #include <spdlog/spdlog.h>
 
+#include <algorithm>
+#include <cctype>
 #include <optional>
 
 #include "clients/volume/copy/path_kinds.hpp"
@@ -43,6 +45,20 @@ std::optional<std::filesystem::path> outside_target_of(std::filesystem::path pat
   return std::nullopt;
 }
 
+// Returns a word of the shell for the pattern that matches only this path.
+std::string pattern_for_shell(const std::string& path) {
+  const auto is_plain = [](unsigned char each) {
+    return std::isalnum(each) != 0 || std::string_view("./_-").contains(static_cast<char>(each));
+  };
+  if (std::ranges::all_of(path, is_plain)) return "./" + path;
+  std::string word = "'./";
+  for (const char each : path) {
+    if (std::string_view("*?[").contains(each)) word += '\\';
+    word += each == '\'' ? "'\\''" : std::string(1, each);
+  }
+  return word + "'";
+}
+
 }  // namespace
 
 Result<void> check_outside_links(const SourceTree& source, const LinkRules& rules) {
@@ -59,8 +75,8 @@ Result<void> check_outside_links(const SourceTree& source, const LinkRules& rule
         !(rules.allows && rules.allows(link.path, *target))) {
       return link.refusal(fact +
                           ", which a takeover would lose. Replace the link with its target. Or, if "
-                          "each host may have its own, add `--local ./" +
-                          escaped_name(below.native()) + "`.");
+                          "each host may have its own, add `--local " +
+                          pattern_for_shell(escaped_name(below.native())) + "`.");
     }
     if (++warnings <= kMaxLinkWarnings)
       spdlog::warn("{} {}. Only the link is replicated.", escaped_name(link.path), fact);
