@@ -19,10 +19,11 @@ namespace quorate {
 
 // What an operator can do about a database of which no node has a sound copy.
 inline constexpr std::string_view kWayBack =
-    "To get the data back, stop all nodes, move their files away, and run `quorate restore --from "
-    "BACKUP --db FILE`, or `quorate cluster init --from BACKUP` if the cluster began with that "
-    "command. Without a backup, leave the files in place, and run `quorate recover` to choose a "
-    "copy and see what it loses.";
+    "To get the data back, first repair the backup if it is failing, because a restore discards "
+    "the writes that it lacks, in all databases. Then stop all nodes, move their files away, and "
+    "run `quorate restore --from BACKUP --db FILE`, or `quorate cluster init --from BACKUP` if the "
+    "cluster began with that command. Without a backup, leave the files in place, and run `quorate "
+    "recover` to choose a copy and see what it loses.";
 
 bool is_only_data_node(const Membership& membership, const NodeId& node);
 

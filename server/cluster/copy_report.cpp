@@ -59,7 +59,8 @@ std::vector<std::string> find_faults(const DatabaseSurvey& survey) {
   }
   if (survey.unlisted != 0) {
     faults.push_back(count_of(survey.unlisted, "database", "databases") +
-                     " that the catalog does not list");
+                     " that the catalog does not list; the files are set aside, and `quorate db "
+                     "create NAME --file` imports each");
   }
   return faults;
 }
@@ -209,6 +210,11 @@ void report_copies(const std::vector<LocalCopy>& copies, std::ostream& out) {
     }
     auto faults = kept->further ? find_faults(*kept->further) : std::vector<std::string>();
     if (kept->has_changed_pages) faults.insert(faults.begin(), about_changed_pages("main"));
+    if (kept->log.last.index == 0) {
+      faults.insert(faults.begin(),
+                    "any writes that only its log had, which is missing; a continuous backup may "
+                    "have them, so try `quorate restore` first");
+    }
     print_lines(faults, out);
     if (!loses && faults.empty()) out << "  nothing that another copy here has\n";
   }

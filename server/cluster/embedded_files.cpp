@@ -179,6 +179,16 @@ Result<void> check_lost(const ClusterConfig& config, FilesById& files,
   return {};
 }
 
+std::string about_lost_logs(const NodeConfig& node) {
+  const std::string rescued = node.log + ".rescued";
+  return "none of the nodes has its log. The one of node " + node.id + " should be " + node.log +
+         (fs::exists(rescued)
+              ? ". The node has saved a copy: move that directory away, and put " + rescued +
+                    " in its place."
+              : ". Bring the logs back, or restore a continuous backup with `quorate restore`. "
+                "Otherwise run `quorate recover`, which loses the writes that only the logs had.");
+}
+
 }  // namespace
 
 Result<std::string> bring_up_files(const ClusterConfig& config) {
@@ -210,10 +220,7 @@ Result<std::string> bring_up_files(const ClusterConfig& config) {
   if (any_meta && !interrupted) {
     if (std::ranges::none_of(files,
                              [](const auto& each) { return each.second.belongs_to_cluster(); })) {
-      return fail(ErrorCode::corrupt, "none of the nodes has its log. The one of node " +
-                                          config.nodes.front().id + " should be " +
-                                          config.nodes.front().log +
-                                          ". Bring the logs back, or run `quorate recover`.");
+      return fail(ErrorCode::corrupt, about_lost_logs(config.nodes.front()));
     }
     if (auto done = check_lost(config, files, cluster_id); !done) return fail(done);
     if (auto done = take_out_lost(config, files); !done) return fail(done);

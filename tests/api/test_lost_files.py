@@ -77,14 +77,30 @@ def test_an_idle_node_misses_an_earlier_segment(make_server: MakeServer, tmp_pat
     node.check()
 
 
+def refusal_to_start(node: OneNode) -> str:
+    return commands.quorate("serve", "--db", node.main, "--listen", "127.0.0.1:0", status=None).stderr
+
+
 def test_a_stop_saves_a_log_that_has_just_been_removed(make_server: MakeServer, tmp_path: Path) -> None:
     node = OneNode(make_server, tmp_path)
     remove(log := Path(f"{node.main}-log"))
     node.stop()
     assert SAVED in node.server.log()
+    assert f"put {log}.rescued in its place" in refusal_to_start(node)
+    log.rename(tmp_path / "empty-log")
     Path(f"{log}.rescued").rename(log)
     node.start()
     node.check()
+
+
+def test_without_a_log_the_backup_is_advised_and_recover_names_the_loss(make_server: MakeServer,
+                                                                        tmp_path: Path) -> None:
+    node = OneNode(make_server, tmp_path)
+    node.stop()
+    remove(Path(f"{node.main}-log"))
+    assert "`quorate restore`" in refusal_to_start(node)
+    listed = commands.quorate("recover", "--db", node.main, status=None).stdout
+    assert "any writes that only its log had" in listed and "nothing that another copy" not in listed
 
 
 def test_a_renamed_data_directory_can_be_put_back(make_server: MakeServer, tmp_path: Path) -> None:
