@@ -211,9 +211,10 @@ void report_copies(const std::vector<LocalCopy>& copies, std::ostream& out) {
     auto faults = kept->further ? find_faults(*kept->further) : std::vector<std::string>();
     if (kept->has_changed_pages) faults.insert(faults.begin(), about_changed_pages("main"));
     if (kept->log.last.index == 0) {
-      faults.insert(faults.begin(),
-                    "any writes that only its log had, which is missing; a continuous backup may "
-                    "have them, so try `quorate restore` first");
+      faults.insert(
+          faults.begin(),
+          "any writes that only its log had, which is missing; a continuous backup may "
+          "be ahead of this copy or behind it, so restore it to another path and compare");
     }
     print_lines(faults, out);
     if (!loses && faults.empty()) out << "  nothing that another copy here has\n";

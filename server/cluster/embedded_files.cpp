@@ -185,8 +185,9 @@ std::string about_lost_logs(const NodeConfig& node) {
          (fs::exists(rescued)
               ? ". The node has saved a copy: move that directory away, and put " + rescued +
                     " in its place."
-              : ". Bring the logs back, or restore a continuous backup with `quorate restore`. "
-                "Otherwise run `quorate recover`, which loses the writes that only the logs had.");
+              : ". Bring the logs back, or run `quorate recover`, which loses the writes that only "
+                "the logs had. A continuous backup may be ahead of these files or behind them, so "
+                "first `quorate restore` it to another path, and compare.");
 }
 
 }  // namespace

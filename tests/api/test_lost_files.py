@@ -93,12 +93,11 @@ def test_a_stop_saves_a_log_that_has_just_been_removed(make_server: MakeServer, 
     node.check()
 
 
-def test_without_a_log_the_backup_is_advised_and_recover_names_the_loss(make_server: MakeServer,
-                                                                        tmp_path: Path) -> None:
+def test_without_a_log_both_ways_back_name_their_loss(make_server: MakeServer, tmp_path: Path) -> None:
     node = OneNode(make_server, tmp_path)
     node.stop()
     remove(Path(f"{node.main}-log"))
-    assert "`quorate restore`" in refusal_to_start(node)
+    assert "`quorate restore` it to another path, and compare" in refusal_to_start(node)
     listed = commands.quorate("recover", "--db", node.main, status=None).stdout
     assert "any writes that only its log had" in listed and "nothing that another copy" not in listed
 
