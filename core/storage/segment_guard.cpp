@@ -30,7 +30,8 @@ Result<void> SegmentGuard::add(const std::filesystem::path& path) {
   auto file = system_disk().open(path, Disk::Access::read);
   if (!file) return fail(file);
   struct stat status{};
-  if (::fstat((*file)->descriptor(), &status) != 0) return file_error("measure", path);
+  const int descriptor = (*file)->descriptor();
+  if (descriptor < 0 || ::fstat(descriptor, &status) != 0) return file_error("measure", path);
   segments_.push_back({.path = path, .inode = status.st_ino, .file = std::move(*file)});
   if (segments_.size() > kMostOpenSegments)
     segments_[segments_.size() - kMostOpenSegments - 1].file.reset();

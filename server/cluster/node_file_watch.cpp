@@ -49,7 +49,7 @@ void NodeFileWatch::look() {
 
 // A missing parent is not created, because the operator may be about to put it back.
 Result<fs::path> NodeFileWatch::save_log() const {
-  const fs::path directory = unused_path(node_.log + ".rescued");
+  fs::path directory = unused_path(node_.log + ".rescued");
   std::error_code error;
   if (fs::create_directory(directory, error); error)
     return fail(ErrorCode::io_error,
