@@ -64,8 +64,8 @@ function Restore({ session }) {
                 onClick=${() => setAsking(true)}>Restore…</button>
       </div>
       ${done && html`
-        <div class="message is-good" role="status">Restored ${formatBytes(done.bytes)} at index ${done.index}.
-          ${done.fork && ` The former data is in the database ${done.fork}.`}</div>`}
+        <div class="message is-good" role="status">Restored ${formatBytes(done.bytes)} at index ${done.index}.${" "}
+          ${done.fork && `The former data is in the database ${done.fork}.`}</div>`}
     </section>
     ${isAsking && html`
       <${FormDialog} title=${`Replace everything in ${database}?`} action="Replace everything" isDangerous
