@@ -5922,8 +5922,8 @@ paths:
         are away do so when they are back. Requests that are under way at that moment may fail with `node_unavailable`.
 
         First, the present data is saved as the database `NAME.before-restore-DATE-ID`, which stays until an admin of the
-        cluster deletes it. If that fails, as on a witness or a full disk, nothing is restored. Writes that follow the fork
-        are in neither database, so stop the clients first.
+        cluster deletes it. If that fails, as on a witness or a full disk, nothing is restored. The fork also gets the
+        writes that arrive during the restore, unless this server fails before it responds.
 
         All Idempotency-Keys are forgotten, also those from before the backup. A request that is sent again runs again.
 

@@ -196,6 +196,10 @@ void MultiDbCoordinator::backup(std::filesystem::path target, CopyKind kind,
   impl_->backup(kMainDatabase, std::move(target), kind, std::move(done));
 }
 
+void MultiDbCoordinator::copy_before_restore(ReplacedDataWish wish, Callback<bool> done) {
+  impl_->copy_before_restore(kMainDatabase, std::move(wish), std::move(done));
+}
+
 void MultiDbCoordinator::restore(RestoreRecord record, WriteOptions options,
                                  Callback<std::uint64_t> done) {
   impl_->ask({.body = RestoreCall{std::move(record)},

@@ -55,6 +55,7 @@ class MultiDbCoordinator final : public Database, public Cluster, public Databas
   void open_stream(Query query, ReadOptions options,
                    Callback<std::unique_ptr<QueryStream>> done) override;
   void backup(std::filesystem::path target, CopyKind kind, Callback<Position> done) override;
+  void copy_before_restore(ReplacedDataWish wish, Callback<bool> done) override;
   void restore(RestoreRecord record, WriteOptions options, Callback<std::uint64_t> done) override;
   void set_mode(ConsistencyMode mode, WriteOptions options, Callback<std::uint64_t> done) override;
   void set_accounts(const Accounts& accounts, WriteOptions options,

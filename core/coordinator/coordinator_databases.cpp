@@ -35,6 +35,9 @@ class MultiDbCoordinator::RoutedDatabase final : public Database {
   void backup(std::filesystem::path target, CopyKind kind, Callback<Position> done) override {
     coordinator_.impl_->backup(id_, std::move(target), kind, std::move(done));
   }
+  void copy_before_restore(ReplacedDataWish wish, Callback<bool> done) override {
+    coordinator_.impl_->copy_before_restore(id_, std::move(wish), std::move(done));
+  }
   void restore(RestoreRecord record, WriteOptions options, Callback<std::uint64_t> done) override {
     coordinator_.restore(std::move(record), own(std::move(options)), std::move(done));
   }

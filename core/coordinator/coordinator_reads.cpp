@@ -150,6 +150,15 @@ void MultiDbCoordinator::Routing::backup(DatabaseId database, std::filesystem::p
   if (!asked) sure(fail(nothing_to_read({})));
 }
 
+void MultiDbCoordinator::Routing::copy_before_restore(DatabaseId database, ReplacedDataWish wish,
+                                                      Callback<bool> done) {
+  GuaranteedCallback sure(std::move(done));
+  const bool asked = with_own_node({}, database, [&](DbNode& node) {
+    node.reads().copy_before_restore(database, std::move(wish), std::move(sure));
+  });
+  if (!asked) sure(fail(nothing_to_read({})));
+}
+
 std::uint64_t MultiDbCoordinator::Routing::applied_index(DatabaseId database) const {
   std::uint64_t index = 0;
   const std::shared_lock lock(slots_mutex);

@@ -108,6 +108,7 @@ struct MultiDbCoordinator::Routing : NodeObserver, std::enable_shared_from_this<
   void end_moment(DatabaseId database, std::uint64_t moment);
   void backup(DatabaseId database, std::filesystem::path target, CopyKind kind,
               Callback<Position> done);
+  void copy_before_restore(DatabaseId database, ReplacedDataWish wish, Callback<bool> done);
 
   // --- NodeObserver ---
   void on_returned(std::vector<Submission> submissions) override;

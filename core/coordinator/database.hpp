@@ -64,6 +64,10 @@ class Database {
   // position. Error: node_unavailable, if no node here has data that may be read.
   virtual void backup(std::filesystem::path target, CopyKind kind, Callback<Position> done) = 0;
 
+  // Has a node of this process copy the data that a restore replaces, and returns whether there was
+  // a need. Call it before the restore's end is sent. A copy that has begun outlasts the deadline.
+  virtual void copy_before_restore(ReplacedDataWish wish, Callback<bool> done) = 0;
+
   // Sends a chunk of a base to all data nodes, or the end of it, which then replaces their data:
   // see RestoreRecord. Errors: malformed_request (not a base), node_unavailable (chunks are
   // missing).

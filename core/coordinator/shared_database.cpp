@@ -131,6 +131,9 @@ void SharedDatabase::open_stream(Query query, ReadOptions options,
 void SharedDatabase::backup(std::filesystem::path, CopyKind, Callback<Position> done) {
   impl_->refuse("back it up", std::move(done));
 }
+void SharedDatabase::copy_before_restore(ReplacedDataWish, Callback<bool> done) {
+  impl_->refuse("restore it", std::move(done));
+}
 void SharedDatabase::restore(RestoreRecord, WriteOptions, Callback<std::uint64_t> done) {
   impl_->refuse("restore it", std::move(done));
 }

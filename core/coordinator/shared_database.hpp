@@ -51,6 +51,7 @@ class SharedDatabase final : public Database, public Cluster {
 
   // Errors of all of these: not_supported.
   void backup(std::filesystem::path target, CopyKind kind, Callback<Position> done) override;
+  void copy_before_restore(ReplacedDataWish wish, Callback<bool> done) override;
   void restore(RestoreRecord record, WriteOptions options, Callback<std::uint64_t> done) override;
   void set_mode(ConsistencyMode mode, WriteOptions options, Callback<std::uint64_t> done) override;
   void set_accounts(const Accounts& accounts, WriteOptions options,

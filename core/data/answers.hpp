@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <filesystem>
 #include <optional>
 #include <string>
 #include <vector>
@@ -58,6 +59,17 @@ enum class CopyKind : std::uint8_t {
   plain,
   // With all that a node needs to go on from it.
   snapshot
+};
+
+// Asks for a plain copy of the data that a restore is about to replace.
+struct ReplacedDataWish {
+  // See RestoreEnd.
+  Digest token;
+  // No copy is needed unless a write follows this index.
+  std::uint64_t saved_index = 0;
+  std::filesystem::path target;
+  // For the restore to reach the node.
+  Deadline deadline;
 };
 
 struct NodeStatus {

@@ -63,6 +63,16 @@ void NodeReads::backup(DatabaseId id, std::filesystem::path target, CopyKind kin
              });
 }
 
+void NodeReads::copy_before_restore(DatabaseId id, ReplacedDataWish wish, Done<bool> done) {
+  const std::int64_t deadline_us = to_us(wish.deadline);
+  with_reads(
+      id, 0, deadline_us,
+      [wish = std::move(wish), done = std::move(done)](Result<ReadService*> reads, Index) mutable {
+        if (!reads) return done(fail(reads));
+        (*reads)->copy_before_restore().request(std::move(wish), std::move(done));
+      });
+}
+
 void NodeReads::stream_snapshot(DatabaseId id, const std::shared_ptr<SnapshotPipe>& pipe,
                                 bool yields) {
   with_reads(id, 0, node_.now_us() + to_us(node_.limits().default_timeout),

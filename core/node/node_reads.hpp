@@ -30,6 +30,7 @@ class NodeReads {
   void open_stream(DatabaseId id, Query query, Index min_index, std::int64_t deadline_us,
                    Done<std::unique_ptr<QueryStream>> done);
   void backup(DatabaseId id, std::filesystem::path target, CopyKind kind, Done<Position> done);
+  void copy_before_restore(DatabaseId id, ReplacedDataWish wish, Done<bool> done);
   void stream_snapshot(DatabaseId id, const std::shared_ptr<SnapshotPipe>& pipe, bool yields);
   void when_applied(DatabaseId id, Index index, std::int64_t deadline_us, Done<void> then);
   // These two open no database.

@@ -23,6 +23,7 @@ bool LogApplier::apply_decided() {
     if (!write_deferred_if_due()) return health_.is_running();
     const Entry entry = progress_.to_apply.front();
     if (decider_.waits_for_followers(entry)) return true;
+    if (copy_before_restore_.delays(entry, [this] { loop_.advance(); })) return true;
     if (!held_ || !space_.awaits_space()) tried_us_ = node_.now_us();
     Result<bool> is_replaced = apply(entry);
     if (!is_replaced) {

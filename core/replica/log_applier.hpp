@@ -15,6 +15,7 @@
 #include "core/host/replica_listener.hpp"
 #include "core/host/shared_space.hpp"
 #include "core/replica/checkpoints.hpp"
+#include "core/replica/copy_before_restore.hpp"
 #include "core/replica/replica_restore.hpp"
 #include "core/replica/replica_verifier.hpp"
 #include "core/storage/engine_replica.hpp"
@@ -31,7 +32,8 @@ class LogApplier {
              Consensus& consensus, NodeLoop& loop, ReplicaListener& listener,
              SpaceForEntries& space, EngineReplica& engine, ReplicaProgress& progress,
              BatchHolder& held, OutcomeLookup& outcomes, ReplicaVerifier& verifier,
-             ReplicaRestore& restore, Checkpoints& checkpoints, BatchDecider& decider)
+             ReplicaRestore& restore, CopyBeforeRestore& copy_before_restore,
+             Checkpoints& checkpoints, BatchDecider& decider)
       : node_(node),
         cluster_(cluster),
         health_(health),
@@ -45,6 +47,7 @@ class LogApplier {
         outcomes_(outcomes),
         verifier_(verifier),
         restore_(restore),
+        copy_before_restore_(copy_before_restore),
         checkpoints_(checkpoints),
         decider_(decider) {}
 
@@ -100,6 +103,7 @@ class LogApplier {
   OutcomeLookup& outcomes_;
   ReplicaVerifier& verifier_;
   ReplicaRestore& restore_;
+  CopyBeforeRestore& copy_before_restore_;
   Checkpoints& checkpoints_;
   BatchDecider& decider_;
   // A request that waits until its base is applied, and its sender.

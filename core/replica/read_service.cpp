@@ -239,6 +239,7 @@ void ReadService::expire(std::int64_t now_us, bool is_disk_full) {
                          ? interrupted()
                          : stale_read(node_.id(), progress_.applied_index, index, is_disk_full)));
   }
+  copy_before_restore_.expire(now_us);
   snapshot_streamer_.expire(now_us, is_disk_full);
   streams_.end_expired(now_us, is_disk_full);
   is_disk_full || engine_reads_.is_held_up_by_readers() ? moments_.drop_all()

@@ -19,6 +19,7 @@
 #include "core/host/node_health.hpp"
 #include "core/host/node_runtime.hpp"
 #include "core/host/stall_watch.hpp"
+#include "core/replica/copy_before_restore.hpp"
 #include "core/replica/kept_moments.hpp"
 #include "core/replica/query_stream.hpp"
 #include "core/replica/replica_verifier.hpp"
@@ -52,6 +53,8 @@ class ReadService {
   // [any] Copies the content into a new file, see EngineFiles::backup(). If the node goes
   // down, `done` may never be called.
   void backup(std::filesystem::path target, CopyKind kind, Done<Position> done);
+  // [any]
+  CopyBeforeRestore& copy_before_restore() { return copy_before_restore_; }
   // [any] See SnapshotStreamer::start().
   void stream_snapshot(const std::shared_ptr<SnapshotPipe>& pipe, bool yields);
 
@@ -114,6 +117,7 @@ class ReadService {
   EngineReads& engine_reads_;
   const ReplicaProgress& progress_;
   ReplicaVerifier& verifier_;
+  CopyBeforeRestore copy_before_restore_{node_, files_, progress_};
   SnapshotStreamer snapshot_streamer_;
   QueryStreams streams_;
   KeptMoments moments_;

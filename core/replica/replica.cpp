@@ -47,7 +47,7 @@ Replica::Replica(const ReplicaHost& host, ReplicaOptions options, const ReplicaS
                      .writer_cpu_us = std::move(options.writer_cpu_us)}),
       applier_(host.node, host.cluster, host.health, host.consensus, host.loop, host.listener,
                host.entry_space, *engine_, progress_, held_, outcomes_, verifier_, restore_,
-               checkpoints_, writes_.decider()) {
+               reads_.copy_before_restore(), checkpoints_, writes_.decider()) {
   if (options.is_altered) verifier_.doubt_copies();
   // A lane reports only when it has a reason, and its last report may say that it has no copy.
   if (options.copied_at != 0) progress_.report_due = true;

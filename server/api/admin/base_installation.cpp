@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include <utility>
 
 #include "server/http/async_waiting.hpp"
 #include "server/http/await_result.hpp"
@@ -46,9 +47,10 @@ boost::asio::awaitable<void> wait_for_nodes(Cluster& cluster, const std::set<std
 
 boost::asio::awaitable<Result<std::uint64_t>> install_base(const ServedDatabase& served,
                                                            const HttpRequest& request,
-                                                           PendingBase& base) {
+                                                           PendingBase& base,
+                                                           PendingBase::BeforeEnd before_end) {
   const std::set<std::string> running = co_await nodes_at(served.process.cluster, 0);
-  Result<std::uint64_t> index = co_await base.send(served.access);
+  Result<std::uint64_t> index = co_await base.send(served.access, std::move(before_end));
   if (!index) {
     if (index.error().outcome == Outcome::not_applied) {
       [[maybe_unused]] const Result<std::uint64_t> dropped =

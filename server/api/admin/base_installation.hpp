@@ -7,8 +7,8 @@
 namespace quorate {
 
 // Returns the index of the replacement, once the nodes that run serve it, or have had some seconds.
-boost::asio::awaitable<Result<std::uint64_t>> install_base(const ServedDatabase& served,
-                                                           const HttpRequest& request,
-                                                           PendingBase& base);
+boost::asio::awaitable<Result<std::uint64_t>> install_base(
+    const ServedDatabase& served, const HttpRequest& request, PendingBase& base,
+    PendingBase::BeforeEnd before_end = nullptr);
 
 }  // namespace quorate

@@ -1,17 +1,14 @@
 // GET /v1/backup, POST /v1/restore
-#include <algorithm>
 #include <filesystem>
 #include <memory>
 
 #include "common/json/json_tree.hpp"
-#include "common/volumes/restore_report.hpp"
 #include "core/storage/file.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/admin/base_installation.hpp"
-#include "server/api/admin/database_creation.hpp"
+#include "server/api/admin/restore_fork.hpp"
 #include "server/api/database_description.hpp"
 #include "server/api/handler_tools.hpp"
-#include "server/api/mount_list.hpp"
 #include "server/api/served_database.hpp"
 #include "server/http/await_result.hpp"
 
@@ -62,30 +59,6 @@ Result<void> check_same_kind(const DatabaseInfo& target, const PendingBase& base
               std::string(target.is_volume ? "The database is a volume, and the file is not."
                                            : "The file is a volume, and the database is not.") +
                   " Nothing was changed. Import the file as a new database.");
-}
-
-// Returns the name of the fork. It is empty if `quorate volume restore` holds the volume, because
-// that command has saved a fork itself.
-boost::asio::awaitable<Result<std::string>> save_present(const ClusterServices& services,
-                                                         const HttpRequest& request,
-                                                         const std::string& name,
-                                                         const DatabaseInfo& info) {
-  if (info.is_volume) {
-    const Result<MountList> hosts =
-        co_await call_mounts(services, {}, services.limits.core.default_timeout);
-    const auto is_restore = [](const MountReport& host) {
-      return host.directory == volume::kRestoreDirectory && !is_silent(host);
-    };
-    if (hosts && std::ranges::any_of(reports_of(*hosts, info.id), is_restore))
-      co_return std::string();
-  }
-  Result<std::string> fork = co_await fork_before_restore(services, request, name);
-  if (fork) co_return fork;
-  fork.error().outcome = Outcome::not_applied;
-  fork.error().message =
-      "Nothing was restored, because no fork of the present data could be saved. " +
-      fork.error().message;
-  co_return fork;
 }
 
 }  // namespace
@@ -155,14 +128,16 @@ HandlerResult post_restore(const ClusterServices& services, const ServedDatabase
   if (!base) co_return fail(base);
   if (auto received = co_await base->receive(); !received) co_return fail(received);
   if (auto same = check_same_kind(*info, *base); !same) co_return fail(same);
-  const Result<std::string> fork = co_await save_present(services, request, served.name, *info);
-  if (!fork) co_return fail(fork);
-  Result<std::uint64_t> index = co_await install_base(served, request, *base);
-  if (!index && !fork->empty())
-    index.error().message += " The former data is in the database " + *fork + ".";
+  RestoreFork fork(services, served, request);
+  if (auto saved = co_await fork.save(*info); !saved) co_return fail(saved);
+  PendingBase::BeforeEnd watch = std::bind_front(&RestoreFork::watch, &fork);
+  Result<std::uint64_t> index = co_await install_base(served, request, *base, std::move(watch));
+  if (index || index.error().outcome != Outcome::not_applied) co_await fork.add_later_writes();
+  if (!index && !fork.name().empty())
+    index.error().message += " The former data is in the database " + fork.name() + ".";
   if (!index) co_return fail(index);
   JsonTree body{{"index", *index}, {"bytes", base->source_bytes()}};
-  if (!fork->empty()) body["fork"] = *fork;
+  if (!fork.name().empty()) body["fork"] = fork.name();
   co_return HttpResponse{.index = *index, .body = to_text(body)};
 }
 

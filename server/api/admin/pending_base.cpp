@@ -170,7 +170,8 @@ awaitable<Result<RestoreEnd>> PendingBase::send_chunks(const DatabaseAccess& acc
                        .is_base = true};
 }
 
-awaitable<Result<std::uint64_t>> PendingBase::send(const DatabaseAccess& access) {
+awaitable<Result<std::uint64_t>> PendingBase::send(const DatabaseAccess& access,
+                                                   BeforeEnd before_end) {
   const Result<RestoreEnd> end = co_await send_chunks(access);
   // The nodes may need its space next.
   file_.reset();
@@ -178,6 +179,7 @@ awaitable<Result<std::uint64_t>> PendingBase::send(const DatabaseAccess& access)
   if (auto permitted = co_await check_still_permitted(process_.authenticator, request_); !permitted)
     co_return fail(permitted);
   const Deadline deadline = deadline_after(access.limits.max_timeout);
+  if (before_end) before_end(*end, deadline);
   co_return co_await send_record(access.database, request_, {.end = *end}, deadline);
 }
 

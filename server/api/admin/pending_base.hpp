@@ -53,8 +53,11 @@ class PendingBase {
   // Only before send().
   bool is_volume() const { return file_->is_volume(); }
 
+  // Is told of the record that completes the restore, just before that is sent.
+  using BeforeEnd = std::function<void(const RestoreEnd& end, Deadline deadline)>;
   // Replaces the data of the target with the base. Returns the index at which that has happened.
-  boost::asio::awaitable<Result<std::uint64_t>> send(const DatabaseAccess& access);
+  boost::asio::awaitable<Result<std::uint64_t>> send(const DatabaseAccess& access,
+                                                     BeforeEnd before_end = nullptr);
 
  private:
   PendingBase(ServerProcess& process, const HttpRequest& request, Target target, std::size_t number,

@@ -1,0 +1,100 @@
+#include "server/api/admin/restore_fork.hpp"
+
+#include <spdlog/spdlog.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "common/volumes/restore_report.hpp"
+#include "core/storage/disk.hpp"
+#include "server/api/admin/base_installation.hpp"
+#include "server/api/mount_list.hpp"
+#include "server/http/async_waiting.hpp"
+
+namespace quorate {
+namespace {
+
+constexpr std::chrono::milliseconds kReplacedFilePause{20};
+
+}  // namespace
+
+boost::asio::awaitable<Result<void>> RestoreFork::save(const DatabaseInfo& info) {
+  if (info.is_volume) {
+    const Result<MountList> hosts =
+        co_await call_mounts(services_, {}, services_.limits.core.default_timeout);
+    const auto is_restore = [](const MountReport& host) {
+      return host.directory == volume::kRestoreDirectory && !is_silent(host);
+    };
+    if (hosts && std::ranges::any_of(reports_of(*hosts, info.id), is_restore))
+      co_return Result<void>();
+  }
+  saved_index_ = served_.access.database.applied_index();
+  Result<std::string> fork = co_await fork_before_restore(services_, request_, served_.name);
+  if (fork) {
+    name_ = std::move(*fork);
+    co_return Result<void>();
+  }
+  fork.error().outcome = Outcome::not_applied;
+  fork.error().message =
+      "Nothing was restored, because no fork of the present data could be saved. " +
+      fork.error().message;
+  co_return fail(fork);
+}
+
+void RestoreFork::watch(const RestoreEnd& end, Deadline deadline) {
+  if (name_.empty()) return;
+  replaced_file_ = served_.process.uploads.log + ".replaced-" + to_string(end.token);
+  std::promise<Result<bool>> written;
+  is_file_written_ = written.get_future();
+  served_.access.database.copy_before_restore(
+      {.token = end.token,
+       .saved_index = saved_index_,
+       .target = replaced_file_,
+       .deadline = deadline},
+      [written = std::move(written)](Result<bool> result) mutable {
+        written.set_value(std::move(result));
+      });
+}
+
+boost::asio::awaitable<void> RestoreFork::add_later_writes() {
+  if (!is_file_written_.valid()) co_return;
+  // The node keeps the deadline, until it has begun the copy.
+  while (is_file_written_.wait_for(std::chrono::seconds(0)) != std::future_status::ready)
+    co_await async_sleep(kReplacedFilePause);
+  const Result<bool> is_written = is_file_written_.get();
+  if (!is_written) {
+    spdlog::error("The fork {} may lack writes that arrived during the restore. {}", name_,
+                  is_written.error().message);
+  }
+  if (!is_written.value_or(false)) co_return;
+  const Result<void> filled = co_await fill_again();
+  if (filled) {
+    std::ignore = system_disk().remove(replaced_file_);
+    co_return;
+  }
+  spdlog::error("The fork {} lacks writes that arrived during the restore. The file {} has them. {}",
+                name_, replaced_file_.string(), filled.error().message);
+}
+
+boost::asio::awaitable<Result<void>> RestoreFork::fill_again() {
+  const Result<DatabaseInfo> info = co_await find_in_catalog(services_, request_, name_);
+  if (!info) co_return fail(info);
+  const Deadline deadline = deadline_after(services_.limits.core.default_timeout);
+  const PendingBase::Target target;
+  Result<PendingBase> base =
+      co_await PendingBase::for_creation(services_.process, request_, target, deadline);
+  if (!base) co_return fail(base);
+  // A base is made in place, and the file must outlast a failure.
+  PendingBase::Writer copy = [this](const std::filesystem::path& path) -> Result<void> {
+    std::error_code error;
+    if (std::filesystem::copy_file(replaced_file_, path, error)) return {};
+    return fail(ErrorCode::io_error, "It cannot be copied: " + error.message() + ".");
+  };
+  if (auto made = co_await base->make(std::move(copy)); !made) co_return made;
+  const ServedDatabases::Handle fork = services_.databases.serve(*info);
+  const Result<std::uint64_t> index = co_await install_base(*fork, request_, *base);
+  if (!index) co_return fail(index);
+  co_return Result<void>();
+}
+
+}  // namespace quorate
