@@ -5,7 +5,7 @@ import pathlib
 import re
 import sys
 
-from volumes import PATIENCE_S, wait_until
+from volumes import PATIENCE_S, quorate, wait_until
 
 # Leaves a line in the volume at each start, and another when it is asked to end.
 DIARY = ["sh", "-c", "trap 'echo end >> {dir}/diary; exit 3' TERM; echo start >> {dir}/diary; "
@@ -46,3 +46,10 @@ def outage(cluster):
     finally:
         for node in cluster:
             node.resume()
+
+
+def wait_listed(cluster, *texts):
+    def is_listed():
+        listed = quorate(cluster, "volume", "list").stdout
+        return all(text in listed for text in texts)
+    assert wait_until(is_listed, PATIENCE_S, 0.3)

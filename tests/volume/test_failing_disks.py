@@ -9,9 +9,9 @@ import time
 
 import pytest
 from chaos.shim import ShimControl, compile_shim
-from hosted import python_command, wait_command, wait_states
+from hosted import python_command, wait_command, wait_listed, wait_states
 from loop_disk import LoopDisk
-from volumes import PATIENCE_S, SHORT_LEASE_MS, free_ports, quorate, wait_until
+from volumes import PATIENCE_S, SHORT_LEASE_MS, free_ports, quorate
 
 # Its response has the host store all. After SIGUSR1, it writes only to the WAL, and continues after errors.
 WAL_WRITER = """
@@ -66,13 +66,6 @@ def start_writer(cluster, host):
             assert client.recv(1) == b"x"
         return owner, command
     return start
-
-
-def wait_listed(cluster, *texts):
-    def is_listed():
-        listed = quorate(cluster, "volume", "list").stdout
-        return all(text in listed for text in texts)
-    assert wait_until(is_listed, PATIENCE_S, 0.3)
 
 
 @pytest.mark.parametrize("fault", [LoopDisk.freeze, LoopDisk.turn_read_only])

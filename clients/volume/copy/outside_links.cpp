@@ -17,10 +17,14 @@ namespace {
 constexpr int kMaxLinksInChain = 40;
 constexpr std::size_t kMaxLinkWarnings = 100;
 
+// Returns an empty path for what is no link.
+using LinkReader = std::function<std::filesystem::path(const std::filesystem::path&)>;
+
 // Returns nullopt if the chain stays within `top`, or is a loop. A link outside ends the search
 // even if it leads back, because another host may lack it.
 std::optional<std::filesystem::path> outside_target_of(std::filesystem::path path,
-                                                       const std::filesystem::path& top) {
+                                                       const std::filesystem::path& top,
+                                                       const LinkReader& read_link) {
   for (int links = 0; links <= kMaxLinksInChain; ++links) {
     std::filesystem::path reached;
     // After the first link, this collects its target and the remaining names.
@@ -32,9 +36,8 @@ std::optional<std::filesystem::path> outside_target_of(std::filesystem::path pat
         continue;
       }
       reached = (reached / name).lexically_normal();
-      std::error_code error;
-      const std::filesystem::path target = std::filesystem::read_symlink(reached, error);
-      if (error) continue;
+      const std::filesystem::path target = read_link(reached);
+      if (target.empty()) continue;
       has_left = !is_within(reached, top);
       next = has_left ? reached : reached.parent_path() / target;
     }
@@ -59,27 +62,63 @@ std::string pattern_for_shell(const std::string& path) {
   return word + "'";
 }
 
+bool is_harmless_link(const std::filesystem::path& below, const std::filesystem::path& target,
+                      const LocalPatterns& local) {
+  return is_system_path(target) || local.covers(TreePath(below.begin(), below.end()));
+}
+
+std::string where_link_points(const std::filesystem::path& target) {
+  return "points outside the volume, to " + escaped_name(target.native());
+}
+
+std::string fault_of_link(const std::filesystem::path& below, const std::filesystem::path& target) {
+  return where_link_points(target) +
+         ", which a takeover would lose. Replace the link with its target. Or, if each host may "
+         "have its own, add `--local " +
+         pattern_for_shell(escaped_name(below.native())) + "`.";
+}
+
 }  // namespace
 
 Result<void> check_outside_links(const SourceTree& source, const LinkRules& rules) {
   const std::filesystem::path top = source.files.front().path;
   const LocalPatterns local(rules.local_patterns);
+  const LinkReader read_link = [](const std::filesystem::path& path) {
+    std::error_code no_link;
+    return std::filesystem::read_symlink(path, no_link);
+  };
   std::size_t warnings = 0;
   for (const SourceFile& link : source.files) {
     if (!S_ISLNK(link.status.st_mode)) continue;
-    const std::optional<std::filesystem::path> target = outside_target_of(link.path, top);
+    const std::optional<std::filesystem::path> target =
+        outside_target_of(link.path, top, read_link);
     if (!target) continue;
     const std::filesystem::path below = std::filesystem::path(link.path).lexically_relative(top);
-    const std::string fact = "points outside the volume, to " + escaped_name(target->native());
-    if (!is_system_path(*target) && !local.covers(TreePath(below.begin(), below.end())) &&
-        !(rules.allows && rules.allows(link.path, *target))) {
-      return link.refusal(fact +
-                          ", which a takeover would lose. Replace the link with its target. Or, if "
-                          "each host may have its own, add `--local " +
-                          pattern_for_shell(escaped_name(below.native())) + "`.");
+    if (!is_harmless_link(below, *target, local) &&
+        !(rules.allows && rules.allows(link.path, *target)))
+      return link.refusal(fault_of_link(below, *target));
+    if (++warnings <= kMaxLinkWarnings) {
+      spdlog::warn("{} {}. Only the link is replicated.", escaped_name(link.path),
+                   where_link_points(*target));
     }
-    if (++warnings <= kMaxLinkWarnings)
-      spdlog::warn("{} {}. Only the link is replicated.", escaped_name(link.path), fact);
+  }
+  return {};
+}
+
+std::string describe_outside_link(
+    const std::filesystem::path& top,
+    const std::map<std::filesystem::path, std::filesystem::path>& links,
+    const std::vector<std::string>& local_patterns) {
+  const LocalPatterns local(local_patterns);
+  const LinkReader read_link = [&](const std::filesystem::path& path) {
+    const auto found = links.find(path.lexically_relative(top));
+    return found == links.end() ? std::filesystem::path() : found->second;
+  };
+  for (const auto& [below, written] : links) {
+    const std::optional<std::filesystem::path> target =
+        outside_target_of(top / below, top, read_link);
+    if (target && !is_harmless_link(below, *target, local))
+      return "The link " + escaped_name(below.native()) + " " + fault_of_link(below, *target);
   }
   return {};
 }

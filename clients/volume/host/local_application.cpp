@@ -52,19 +52,21 @@ std::string join_problems(std::initializer_list<std::string> problems) {
   return line;
 }
 
-// An application does not serve if it cannot write, or if clients cannot reach it.
+// An application is not sound if it cannot write, writes past the volume, or cannot be reached.
 ApplicationReport LocalApplication::report(bool has_failing_cache) const {
   using State = ApplicationReport::State;
   ApplicationReport report = workload_ != nullptr ? workload_->report() : ApplicationReport();
   if (report.state != State::running && report.state != State::none) return report;
   if (!takeover_program_.problem().empty()) report.state = State::starting;
-  if (has_failing_cache || !address_.problem().empty()) report.state = State::unhealthy;
+  if (has_failing_cache || !address_.problem().empty() || !links_.problem().empty())
+    report.state = State::unhealthy;
   return report;
 }
 
 std::string LocalApplication::problem() const {
   return join_problems({workload_ != nullptr ? workload_->problem() : "", address_.problem(),
-                        takeover_program_.problem(), is_relay_full_ ? describe_full_relay() : ""});
+                        takeover_program_.problem(), links_.problem(),
+                        is_relay_full_ ? describe_full_relay() : ""});
 }
 
 void LocalApplication::stand_by() {
@@ -127,6 +129,8 @@ Result<void> LocalApplication::start(VolumeTree& tree, Shipper& shipper, Respons
   is_mounted_ = true;
   if (auto started = helper_.start(options_.directory); !started) return started;
   mappings_.emplace(*calls_, helper_);
+  // The links of a project lead to paths in its containers, whose mounts HazardWatch checks.
+  if (!options_.gather) links_.start(tree, options_.directory, options_.local_patterns);
   announce("Mounted on " + options_.directory.string());
   if (!options_.takeover_program.empty())
     takeover_program_.start(options_.takeover_program, options_.name, lease_left);

@@ -9,6 +9,7 @@
 #include "clients/volume/address/takeover_program.hpp"
 #include "clients/volume/host/host_options.hpp"
 #include "clients/volume/host/hosted_application.hpp"
+#include "clients/volume/host/link_watch.hpp"
 #include "clients/volume/host/workload.hpp"
 #include "clients/volume/kernel/mapping_writer.hpp"
 #include "clients/volume/kernel/volume_mount.hpp"
@@ -83,6 +84,7 @@ class LocalApplication final : public HostedApplication {
   VolumeMount mount_;
   FileHelper helper_;
   std::optional<MappingWriter> mappings_;
+  LinkWatch links_;
   FloatingAddress address_;
   TakeoverProgram takeover_program_;
   Mutex relay_mutex_;

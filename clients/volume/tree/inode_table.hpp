@@ -48,6 +48,7 @@ class InodeTable {
   InodeRow row_of(const TreeInode& inode) const;
 
   std::string target(InodeId id) const;
+  const std::map<InodeId, std::string>& targets() const { return targets_; }
   Attributes attributes(InodeId id) const;
   void set_attributes(InodeId id, const Attributes& attributes);
   std::vector<InodeId> with_attribute(const std::string& name) const;

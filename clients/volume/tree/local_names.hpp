@@ -10,8 +10,11 @@ namespace quorate::volume {
 
 class LocalNames {
  public:
+  using Destinations = std::map<InodeId, TreePath>;
+
   explicit LocalNames(OwnedTree& tree) : tree_(tree), patterns_(tree.options().local_patterns) {}
 
+  TreePath path_of(InodeId directory, std::string_view name, const Destinations& moved = {}) const;
   Locality locality_of(InodeId directory, std::string_view name, std::uint32_t mode) const;
   // The same for an inode that is being created or opened for writing, which may be SQLite's -shm.
   OrObstacle<Locality> locality_of_new(InodeId directory, std::string_view name,
@@ -24,10 +27,6 @@ class LocalNames {
   bool is_moving() const { return !destinations_.empty(); }
 
  private:
-  using Destinations = std::map<InodeId, TreePath>;
-
-  TreePath path_of(InodeId directory, std::string_view name, const Destinations& moved = {}) const;
-
   OwnedTree& tree_;
   LocalPatterns patterns_;
   Destinations destinations_;

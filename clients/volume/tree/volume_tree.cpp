@@ -261,6 +261,24 @@ std::vector<InodeId> VolumeTree::files_with_attribute(const std::string& name) {
       [&](TreeParts& parts) { return parts.tree.inodes().with_attribute(name); });
 }
 
+std::map<std::filesystem::path, std::filesystem::path> VolumeTree::links() {
+  const auto found = gate_->run_once([](TreeParts& parts) {
+    std::vector<std::pair<TreePath, std::string>> all;
+    for (const auto& [inode, target] : parts.tree.inodes().targets()) {
+      if (const TreeName* const name = parts.tree.names().newest_of(inode))
+        all.emplace_back(parts.local.path_of(name->directory, name->name), target);
+    }
+    return all;
+  });
+  std::map<std::filesystem::path, std::filesystem::path> links;
+  for (const auto& [names, target] : found) {
+    std::filesystem::path path;
+    for (const std::string& name : names) path /= name;
+    links.emplace(std::move(path), target);
+  }
+  return links;
+}
+
 void VolumeTree::visit_rows(const std::function<void(const Change&)>& visit) {
   gate_->run_once([&](TreeParts& parts) {
     InodeTable& inodes = parts.tree.inodes();

@@ -9,6 +9,7 @@
 #include <sys/statvfs.h>
 
 #include <filesystem>
+#include <map>
 #include <memory>
 #include <span>
 
@@ -85,6 +86,8 @@ class VolumeTree {
   std::vector<InodeId> wal_files();
   // Returns the named files that have it.
   std::vector<InodeId> files_with_attribute(const std::string& name);
+  // Returns the targets of the symbolic links, by their paths from the top of the volume.
+  std::map<std::filesystem::path, std::filesystem::path> links();
   // Visits the replicated names and their inodes, as of one instant. It must not call the tree.
   void visit_rows(const std::function<void(const Change&)>& visit);
 
