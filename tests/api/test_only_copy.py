@@ -60,6 +60,24 @@ def test_the_backup_has_the_data_and_never_the_damage(make_server: MakeServer, t
     node.wait_for_health()
 
 
+def test_a_stop_just_after_the_start_backs_up_the_sound_databases(make_server: MakeServer, tmp_path: Path) -> None:
+    node = OneNode(make_server, tmp_path, backs_up=True)
+    wait_for_backup(node.server)
+    flip(node, "shop", runs=False)
+    check_is_refused(node, "shop")
+    node.stop()
+    node.server.flags = ("--db", node.main, "--backup-to", node.place)
+    for attempt in range(8):
+        node.start()
+        node.server.wait_for(lambda: node.read("shop").status_code == 503 and node.read("main").ok)
+        node.visit("main")
+        node.stop()
+        copy = tmp_path / f"copy-{attempt}.db"
+        assert run("restore", "--from", node.place, "--database", "main", "--db", copy).returncode == 0
+        with contextlib.closing(sqlite3.connect(copy)) as restored:
+            assert restored.execute("SELECT count(*) FROM visit").fetchone() == (node.visits["main"],)
+
+
 @each_database
 def test_without_a_backup_recover_names_the_damage_and_keeps_the_rest(make_server: MakeServer, tmp_path: Path,
                                                                       name: str) -> None:

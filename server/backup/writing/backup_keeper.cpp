@@ -162,7 +162,8 @@ void BackupKeeper::check_restore() {
 // Adds what a node of this process knows to be committed. It need not be the leader for that.
 Result<void> BackupKeeper::keep_rest(const ClusterStatus& status) {
   const auto node = target_in(status, cluster_.config(), unix_ms());
-  if (!node || (!node->is_sound && !catalog_)) return {};
+  // A leader that lacks one database has still acknowledged writes to the others.
+  if (!node || (!node->is_sound && !catalog_ && status.source != status.leader)) return {};
   if (!catalog_) {
     if (auto opened = open_catalog({.status = status, .log = *node}); !opened || !catalog_)
       return opened;
