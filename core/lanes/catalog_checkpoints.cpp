@@ -87,6 +87,15 @@ void CatalogCheckpoints::check_file() {
     hurry();
 }
 
+Result<void> CatalogCheckpoints::put_back_file() {
+  const std::lock_guard file_lock(file_mutex_);
+  if (is_file_final_ || index_ == 0 || store_.disk().size_of(store_.catalog_file())) return {};
+  const std::lock_guard lock(mutex_);
+  return write_catalog_file(
+      store_.disk(), store_.catalog_file(),
+      {.cluster_id = node_.cluster_id(), .instance = node_.instance(), .catalog = *stored_});
+}
+
 bool CatalogCheckpoints::is_due(std::int64_t now_us) const {
   const std::lock_guard lock(mutex_);
   if (is_under_way_ || now_us < not_before_us_) return false;

@@ -57,6 +57,10 @@ class CatalogCheckpoints {
   // The same, if the file is not that of the last checkpoint. Blocks.
   void check_file();
 
+  // Writes the file of the last checkpoint again, if it is missing. Blocks. Errors: disk_full,
+  // io_error.
+  Result<void> put_back_file();
+
   bool is_due(std::int64_t now_us) const;
   // Begins a checkpoint, unless one is under way. Returns what it waits for.
   Flushes begin();

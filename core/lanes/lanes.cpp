@@ -315,6 +315,11 @@ void Lanes::check_catalog_file() {
     host_.pool.post([this] { checkpoints_.check_file(); });
 }
 
+Result<void> Lanes::put_back_catalog_file() {
+  if (!host_.is_active || !has_databases_ || !catalog_.is_known()) return {};
+  return checkpoints_.put_back_file();
+}
+
 void Lanes::check_database_files() {
   if (!host_.is_active || !has_databases_) return;
   host_.pool.post([this] {
@@ -340,7 +345,14 @@ std::optional<std::int64_t> Lanes::lacks_since_us() const {
   return shortfall.lacking == 0 ? std::nullopt : std::optional(shortfall.lack.since_us);
 }
 
-std::string Lanes::detail() const {
+std::string Lanes::detail(const Membership& membership) const {
+  const NodeId& node = host_.node.id();
+  if (!catalog_.is_known() && membership.find(node) != nullptr &&
+      is_only_data_node(membership, node)) {
+    return "It lacks the catalog of databases, and no other node has one. If you have the file "
+           "that ends in -catalog, stop the node, and put it back. " +
+           std::string(kWayBack);
+  }
   if (!catalog_.is_known())
     return "It lacks the catalog of databases, and fetches it from another node.";
   const LaneShortfall shortfall = table_.shortfall();

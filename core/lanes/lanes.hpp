@@ -70,6 +70,8 @@ class Lanes {
 
   // Has the catalog stored again soon, unless its file is the one that was stored last.
   void check_catalog_file();
+  // See CatalogCheckpoints::put_back_file().
+  Result<void> put_back_catalog_file();
   // Has the databases opened whose file is missing, so that they are repaired or reported.
   void check_database_files();
 
@@ -79,7 +81,7 @@ class Lanes {
   // Since when it lacks the catalog or some database; nullopt if it has all.
   std::optional<std::int64_t> lacks_since_us() const;
   // What operators should know; empty if there is nothing.
-  std::string detail() const;
+  std::string detail(const Membership& membership) const;
 
  private:
   void fetch_lacking(const StoredCatalog& stored);

@@ -327,7 +327,7 @@ void DbNode::sweep() {
   state_changes_.maintain();
   scrubber_.maintain(now);
   make_room();
-  health_.explain(NodeHealth::Topic::databases, lanes_.detail());
+  health_.explain(NodeHealth::Topic::databases, lanes_.detail(cluster_.membership));
   // A leader repairs a database from a follower. If that takes long, a node that has all of them
   // serves clients better.
   const std::optional<std::int64_t> lacks_us = lanes_.lacks_since_us();

@@ -47,7 +47,8 @@ class DbNode final : public MessageReceiver,
   void campaign() { driver_.campaign(); }
   // Tells the leader that this node will stop soon, and so must not get leadership.
   void announce_stop();
-  // See Lanes for these two.
+  // See Lanes for these three.
+  Result<void> put_back_catalog_file() { return lanes_.put_back_catalog_file(); }
   void check_catalog_file() { lanes_.check_catalog_file(); }
   void check_database_files() { lanes_.check_database_files(); }
   // Starts no more work. Then stop the executors, then destroy the node.

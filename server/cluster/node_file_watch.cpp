@@ -1,5 +1,7 @@
 #include "server/cluster/node_file_watch.hpp"
 
+#include <spdlog/spdlog.h>
+
 #include <utility>
 
 #include "core/replica/last_copy.hpp"
@@ -72,9 +74,14 @@ std::optional<std::string> NodeFileWatch::rescue_lost_log() const {
            "and a majority of the nodes runs, add this one as a new node. Otherwise: " +
            std::string(kWayBack);
   }
+  // It may have gone with the log, and the node no longer runs to store it again.
+  if (const Result<void> put = data_ != nullptr ? data_->put_back_catalog_file() : Result<void>();
+      !put)
+    spdlog::error("node {}: Its catalog is missing too: {}", node_.id, put.error().message);
   return lost + "It has saved a copy. Stop the server, move " + node_.log +
          " away if it exists, run `mv " + saved->string() + " " + node_.log +
-         "`, and start the server. If it refuses, run `quorate recover`.";
+         "`, and start the server. If it refuses, run `quorate recover`. A backup then "
+         "continues under a new id, which the status names.";
 }
 
 }  // namespace quorate

@@ -22,7 +22,8 @@ class NodeFileWatch {
                 std::function<void(const Error&)> on_log_lost);
 
   // Once the node's threads have stopped: returns nullopt if its log is in place. Otherwise saves
-  // the log beside its directory, and returns what the operator has to do. Blocks.
+  // the log beside its directory, puts a missing catalog back, and returns what the operator has to
+  // do. Blocks.
   std::optional<std::string> rescue_lost_log() const;
 
  private:

@@ -170,3 +170,50 @@ def test_a_removed_catalog_is_written_again(make_server: MakeServer, tmp_path: P
     node.server.kill()
     node.start()
     node.check()
+
+
+def test_an_open_database_comes_back_with_its_directory(make_server: MakeServer, tmp_path: Path) -> None:
+    node = OneNode(make_server, tmp_path, "--log-retain-bytes", 1)
+    node.check()
+    wait_for_catalog(node)
+    remove(node.files["shop"].parent.rename(tmp_path / "removed"))
+    node.server.wait_log("moved, replaced or deleted")
+    node.check()
+    node.server.kill()
+    node.start()
+    node.check()
+
+
+def test_all_files_come_back_after_the_log_was_trimmed(make_server: MakeServer, tmp_path: Path) -> None:
+    node = OneNode(make_server, tmp_path, "--log-retain-bytes", 1)
+    log = Path(f"{node.main}-log")
+    first = min(log.glob("*.segment"))
+    node.server.must_write("CREATE TABLE filling (a)")
+    node.server.wait_for(lambda: node.server.write("INSERT INTO filling VALUES (randomblob(3e6))")
+                         and not first.exists())
+    node.check()
+    # The node must not notice a part of it first.
+    node.server.pause()
+    for path in list(node.directory.iterdir()):
+        remove(path)
+    node.server.resume()
+    put_log_back(node, log)
+    node.check()
+    node.wait_for_health()
+
+
+def test_the_only_node_names_the_way_back_without_its_catalog(make_server: MakeServer, tmp_path: Path) -> None:
+    node = OneNode(make_server, tmp_path, "--log-retain-bytes", 1)
+    first = min(Path(f"{node.main}-log").glob("*.segment"))
+    node.server.must_write("CREATE TABLE filling (a)")
+    node.server.wait_for(lambda: node.server.write("INSERT INTO filling VALUES (randomblob(3e6))")
+                         and not first.exists())
+    node.stop()
+    catalog = Path(f"{node.main}-catalog")
+    rename(catalog)
+    node.start()
+    node.server.wait_log("stop the node, and put it back", "`quorate restore --from BACKUP --db FILE`")
+    node.stop()
+    catalog.with_name("elsewhere").rename(catalog)
+    node.start()
+    node.check()

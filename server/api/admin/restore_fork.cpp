@@ -72,8 +72,9 @@ boost::asio::awaitable<void> RestoreFork::add_later_writes() {
     std::ignore = system_disk().remove(replaced_file_);
     co_return;
   }
-  spdlog::error("The fork {} lacks writes that arrived during the restore. The file {} has them. {}",
-                name_, replaced_file_.string(), filled.error().message);
+  spdlog::error(
+      "The fork {} lacks writes that arrived during the restore. The file {} has them. {}", name_,
+      replaced_file_.string(), filled.error().message);
 }
 
 boost::asio::awaitable<Result<void>> RestoreFork::fill_again() {

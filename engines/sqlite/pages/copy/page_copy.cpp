@@ -124,6 +124,10 @@ Result<void> PageCopy::put_back_files() {
   end_reading();
   // Without it, the log is replayed.
   if (committed_->is_level) std::ignore = guarded([this] { return flush(); });
+  // The directory of `main` is the operator's, who may be about to put it back.
+  const std::filesystem::path directory = directory_of(committed_->file);
+  if (std::error_code error; !layout().policy().has_own_table && create_directory(directory, error))
+    std::ignore = sync_directory(directory_of(directory));
   const Result<void> database = watch_.put_back();
   const Result<void> state = state_->watch().put_back();
   return database ? state : database;
