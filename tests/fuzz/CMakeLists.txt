@@ -45,6 +45,7 @@ set(log
   ${PROJECT_SOURCE_DIR}/core/storage/file.cpp
   ${PROJECT_SOURCE_DIR}/core/storage/file_log_store.cpp
   ${PROJECT_SOURCE_DIR}/core/storage/log_segments.cpp
+  ${PROJECT_SOURCE_DIR}/core/storage/segment_guard.cpp
   ${PROJECT_SOURCE_DIR}/core/storage/space_ledger.cpp
   ${PROJECT_SOURCE_DIR}/core/storage/space_reserve.cpp
   ${PROJECT_SOURCE_DIR}/tests/sim/sim_disk.cpp
