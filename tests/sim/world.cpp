@@ -477,7 +477,11 @@ Summary World::run() {
   check_outcome();
   if (has_databases_) check_databases();
   if (has_databases_) check_cluster_state();
-  if (scheduler_.random.chance(500)) check_new_voter();
+  if (scheduler_.random.chance(500)) {
+    check_new_voter();
+    // Its last writes, and the lookups of their keys, keep their coordinators alive until they end.
+    run_until(scheduler_.now_us() + 3 * kSecond);
+  }
   summary_.events = scheduler_.events_run();
   summary_.leaders = leaders_.size();
   return summary_;
