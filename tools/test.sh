@@ -168,7 +168,7 @@ prepare() {
     install_packages "${CHAOS_PACKAGES[@]}"
   fi
   ((${#targets[@]} == 0)) || build "$preset" "${targets[@]}"
-  if [[ $preset == release && $suite =~ ^(all|long)$ && " $groups " =~ \ (cluster|mount|volume)\  ]]; then
+  if [[ $preset == release && $suite =~ ^(all|long)$ && " $groups " =~ \ (cluster|mount|volume|machines)\  ]]; then
     QUORATE_LAST_RELEASE=$(release_binary "$LAST_RELEASE")
     export QUORATE_LAST_RELEASE
   fi
