@@ -42,12 +42,15 @@ set(log
   ${PROJECT_SOURCE_DIR}/core/runtime/contention.cpp
   ${PROJECT_SOURCE_DIR}/core/runtime/thread_executor.cpp
   ${PROJECT_SOURCE_DIR}/core/storage/background_close.cpp
+  ${PROJECT_SOURCE_DIR}/core/storage/directory_lock.cpp
+  ${PROJECT_SOURCE_DIR}/core/storage/durable_directories.cpp
   ${PROJECT_SOURCE_DIR}/core/storage/file.cpp
   ${PROJECT_SOURCE_DIR}/core/storage/file_log_store.cpp
   ${PROJECT_SOURCE_DIR}/core/storage/log_segments.cpp
   ${PROJECT_SOURCE_DIR}/core/storage/segment_guard.cpp
   ${PROJECT_SOURCE_DIR}/core/storage/space_ledger.cpp
   ${PROJECT_SOURCE_DIR}/core/storage/space_reserve.cpp
+  ${PROJECT_SOURCE_DIR}/core/storage/system_disk.cpp
   ${PROJECT_SOURCE_DIR}/tests/sim/sim_disk.cpp
 )
 set(sanitizers address,undefined)
