@@ -3,10 +3,12 @@
 import contextlib
 import socket
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
 import requests
+from backups import run, wait_for_backup
 from conftest import Server, assert_problem
 from one_node import NAMES, OneNode
 from test_databases import Tenant
@@ -62,3 +64,22 @@ def test_without_a_fork_nothing_is_restored(make_server: MakeServer, tmp_path: P
         refused = assert_problem(restore(node.server, file), 429, "overloaded", outcome="not_applied")
     assert "no fork of the present data could be saved" in refused["detail"]
     node.check()
+
+
+@pytest.mark.parametrize("attempt", range(4))
+def test_the_snapshot_after_a_restore_has_the_restored_data(make_server: MakeServer, tmp_path: Path,
+                                                            attempt: int) -> None:
+    """With writes under way, the node copies the former data before it applies the restore."""
+    node = OneNode(make_server, tmp_path, backs_up=True)
+    file = node.server.get("/v1/backup").content
+    node.server.must_write("CREATE TABLE filling (a)", *["INSERT INTO filling VALUES (zeroblob(4e6))"] * (3 + attempt))
+    wait_for_backup(node.server)
+    with ThreadPoolExecutor(1) as pool:
+        restored = pool.submit(requests.post, node.server.url + "/v1/restore", file, timeout=120,
+                               headers={"Content-Type": "application/octet-stream"})
+        while not restored.done():
+            node.server.write("INSERT INTO visit VALUES (0)")
+    assert restored.result().ok
+    wait_for_backup(node.server)
+    verified = run("backup", "verify", "--from", node.place)
+    assert verified.returncode == 0, verified.stderr

@@ -50,6 +50,7 @@ Result<void> UnfinishedWrites::take(const Entry& entry, std::int64_t now_ms) {
   if (entry.kind != EntryKind::restore) return {};
   const auto record = decode_restore(*entry.payload);
   if (!record) return fail(record);
+  if (record->end && entry.database == kMainDatabase) main_replaced_at_ = entry.index;
   if (!record->end && record->bytes.empty())
     files_.erase(entry.database);
   else
