@@ -211,7 +211,7 @@ Result<void> SnapshotKeeper::take_named(const Round& round, BackupWriter::Order 
   if (!has_catalog()) order.idle_index = 0;
   order.idle_digest = round.node.digest;
   // An earlier one would need the file's chunks, which the manifest does not keep.
-  order.least_index = std::max(order.least_index, parts_.unfinished.main_replaced_at());
+  order.least_index = std::max(order.least_index, parts_.unfinished.replaced_at(order.database));
   if (!files.snapshots.empty()) {
     // The names must be in order, whatever the clock says.
     const BackupSnapshot& former = files.snapshots.back();

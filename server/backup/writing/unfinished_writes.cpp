@@ -44,13 +44,14 @@ Result<void> UnfinishedWrites::take(const Entry& entry, std::int64_t now_ms) {
     const auto change = decode_catalog_change(*entry.payload);
     if (!change) return fail(change);
     if (change->kind != CatalogChange::Kind::drop) return {};
+    replacements_.erase(entry.database);
     files_.erase(entry.database);
   }
   batches_.erase(entry.database);
   if (entry.kind != EntryKind::restore) return {};
   const auto record = decode_restore(*entry.payload);
   if (!record) return fail(record);
-  if (record->end && entry.database == kMainDatabase) main_replaced_at_ = entry.index;
+  if (record->end) replacements_[entry.database] = entry.index;
   if (!record->end && record->bytes.empty())
     files_.erase(entry.database);
   else
@@ -75,6 +76,11 @@ void UnfinishedWrites::forget_abandoned(std::int64_t now_ms) {
       return now_ms - each.second.moved_ms > kAbandonedWriteMs;
     });
   }
+}
+
+Index UnfinishedWrites::replaced_at(DatabaseId database) const {
+  const auto found = replacements_.find(database);
+  return found == replacements_.end() ? 0 : found->second;
 }
 
 Index UnfinishedWrites::all_after() const {

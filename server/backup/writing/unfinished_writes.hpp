@@ -29,8 +29,8 @@ class UnfinishedWrites {
   // databases, or of one.
   Index all_after() const;
   Index all_after(DatabaseId database) const;
-  // The last entry that has replaced `main` with a file, or 0. A node applies it some time later.
-  Index main_replaced_at() const { return main_replaced_at_; }
+  // The last entry that has replaced the database with a file, or 0. A node applies it later.
+  Index replaced_at(DatabaseId database) const;
   // Returns the writes since the last call that the backup may be unable to repeat: their beginning
   // is not known, or they build on pages that have changed outside the log.
   std::map<DatabaseId, Index> take_losses() { return std::exchange(losses_, {}); }
@@ -50,9 +50,9 @@ class UnfinishedWrites {
   Writes batches_;
   Writes files_;
   Index end_ = 0;
-  Index main_replaced_at_ = 0;
   Term term_ = 0;
   std::map<DatabaseId, Index> losses_;
+  std::map<DatabaseId, Index> replacements_;
 };
 
 }  // namespace quorate
