@@ -208,7 +208,7 @@ def test_a_query_that_meets_a_wrong_page_is_answered_by_another_node(make_cluste
         with shop.repairing(damaged):
             flip_text(damaged, "", text)
             # Readers keep their pages until something is committed.
-            asked.must_write("INSERT INTO tick VALUES (1)")
+            shop.cluster.wait_writable(asked, "INSERT INTO tick VALUES (1)")
             assert asked.rows(sql, consistency=consistency) == [[text.decode()]]
         shop.cluster.wait_leader("n1")
 
