@@ -14,6 +14,7 @@ namespace {
 constexpr std::chrono::seconds kLinkSearchPause{3};
 // A volume with very many links is searched less often.
 constexpr int kLinkSearchRestFactor = 500;
+constexpr std::chrono::seconds kLongestLinkSearchPause{60};
 
 }  // namespace
 
@@ -23,8 +24,8 @@ void LinkWatch::start(VolumeTree& tree, const std::filesystem::path& directory,
     const SteadyTime began = SteadyTime::clock::now();
     note(describe_outside_link(directory, tree.links(), local_patterns));
     const SteadyTime now = SteadyTime::clock::now();
-    return now +
-           std::max<SteadyTime::duration>(kLinkSearchPause, kLinkSearchRestFactor * (now - began));
+    return now + std::clamp<SteadyTime::duration>(kLinkSearchRestFactor * (now - began),
+                                                  kLinkSearchPause, kLongestLinkSearchPause);
   });
 }
 
