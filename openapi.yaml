@@ -5923,7 +5923,8 @@ paths:
 
         First, the present data is saved as the database `NAME.before-restore-DATE-ID`, which stays until an admin of the
         cluster deletes it. If that fails, as on a witness or a full disk, nothing is restored. The fork also gets the
-        writes that arrive during the restore, unless this server fails before it responds.
+        writes that arrive during the restore, unless this server fails before it responds. If it cannot get them, the
+        response is 500 with the outcome `applied`, and names the file that has them.
 
         All Idempotency-Keys are forgotten, also those from before the backup. A request that is sent again runs again.
 

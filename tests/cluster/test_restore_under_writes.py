@@ -1,7 +1,10 @@
 """A write that is acknowledged during a restore is in the restored database, or in the fork of the former one."""
 
 import concurrent.futures
+import contextlib
 import itertools
+import re
+import sqlite3
 import threading
 
 import pytest
@@ -62,3 +65,35 @@ def test_no_acknowledged_write_is_in_neither_database(make_cluster, tmp_path, si
     assert not former & present
     assert not set(acknowledged) - former - present
     assert not list(tmp_path.rglob("*.replaced-*"))
+
+
+def delete_fork(node):
+    def find():
+        names = [database["name"] for database in node.request("GET", "/v1/databases").json()["databases"]]
+        return next((name for name in names if ".before-restore-" in name), None)
+
+    assert wait_until(find, PATIENCE_S)
+    name = find()
+    return wait_until(lambda: node.request("DELETE", f"/v1/databases/{name}").ok, PATIENCE_S)
+
+
+def test_a_restore_says_where_the_writes_are_that_its_fork_did_not_get(make_cluster, tmp_path):
+    node = make_cluster(1).leader()
+    assert node.request("POST", "/v1/transactions", {"statements": [{"sql": "CREATE TABLE t (n)"}]}).ok
+    large = tmp_path / "large.db"
+    with contextlib.closing(sqlite3.connect(large)) as file:
+        file.executescript("CREATE TABLE t (n); CREATE TABLE filler AS SELECT zeroblob(150000000)")
+    stop, acknowledged = threading.Event(), []
+    with concurrent.futures.ThreadPoolExecutor(2) as pool:
+        pool.submit(write_until, stop, node.url, 0, acknowledged)
+        try:
+            restoring = pool.submit(requests.post, node.url + "/v1/restore", data=large.read_bytes(),
+                                    timeout=PATIENCE_S, headers={"Content-Type": "application/octet-stream"})
+            assert delete_fork(node)
+            problem = restoring.result().json()
+        finally:
+            stop.set()
+    assert (problem["status"], problem["outcome"]) == (500, "applied")
+    with contextlib.closing(sqlite3.connect(re.search(r"The file (\S+) on this node", problem["detail"])[1])) as file:
+        former = {number for [number] in file.execute("SELECT n FROM t")}
+    assert not set(acknowledged) - former - numbers_in(node, "main")

@@ -132,7 +132,14 @@ HandlerResult post_restore(const ClusterServices& services, const ServedDatabase
   if (auto saved = co_await fork.save(*info); !saved) co_return fail(saved);
   PendingBase::BeforeEnd watch = std::bind_front(&RestoreFork::watch, &fork);
   Result<std::uint64_t> index = co_await install_base(served, request, *base, std::move(watch));
-  if (index || index.error().outcome != Outcome::not_applied) co_await fork.add_later_writes();
+  if (index || index.error().outcome != Outcome::not_applied) {
+    Result<void> added = co_await fork.add_later_writes();
+    if (!added && index) {
+      added.error().outcome = Outcome::applied;
+      added.error().message.insert(0, "The database was restored. ");
+      co_return fail(added);
+    }
+  }
   if (!index && !fork.name().empty())
     index.error().message += " The former data is in the database " + fork.name() + ".";
   if (!index) co_return fail(index);

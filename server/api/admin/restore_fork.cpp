@@ -16,6 +16,12 @@ namespace {
 
 constexpr std::chrono::milliseconds kReplacedFilePause{20};
 
+// The client may have gone, so the log has it too.
+Result<void> report(const std::string& lack) {
+  spdlog::error("{}", lack);
+  return fail(ErrorCode::io_error, lack);
+}
+
 }  // namespace
 
 boost::asio::awaitable<Result<void>> RestoreFork::save(const DatabaseInfo& info) {
@@ -56,25 +62,26 @@ void RestoreFork::watch(const RestoreEnd& end, Deadline deadline) {
       });
 }
 
-boost::asio::awaitable<void> RestoreFork::add_later_writes() {
-  if (!is_file_written_.valid()) co_return;
+boost::asio::awaitable<Result<void>> RestoreFork::add_later_writes() {
+  if (!is_file_written_.valid()) co_return Result<void>();
+  std::function<bool()> is_ready = [this] {
+    return is_file_written_.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
+  };
   // The node keeps the deadline, until it has begun the copy.
-  while (is_file_written_.wait_for(std::chrono::seconds(0)) != std::future_status::ready)
-    co_await async_sleep(kReplacedFilePause);
+  co_await async_poll_until(SteadyTime::max(), kReplacedFilePause, std::move(is_ready));
   const Result<bool> is_written = is_file_written_.get();
   if (!is_written) {
-    spdlog::error("The fork {} may lack writes that arrived during the restore. {}", name_,
-                  is_written.error().message);
+    co_return report("The fork " + name_ + " may lack writes that arrived during the restore. " +
+                     is_written.error().message);
   }
-  if (!is_written.value_or(false)) co_return;
-  const Result<void> filled = co_await fill_again();
-  if (filled) {
-    std::ignore = system_disk().remove(replaced_file_);
-    co_return;
+  if (!*is_written) co_return Result<void>();
+  if (const Result<void> filled = co_await fill_again(); !filled) {
+    co_return report("The fork " + name_ +
+                     " lacks writes that arrived during the restore. The file " +
+                     replaced_file_.string() + " on this node has them. " + filled.error().message);
   }
-  spdlog::error(
-      "The fork {} lacks writes that arrived during the restore. The file {} has them. {}", name_,
-      replaced_file_.string(), filled.error().message);
+  std::ignore = system_disk().remove(replaced_file_);
+  co_return Result<void>();
 }
 
 boost::asio::awaitable<Result<void>> RestoreFork::fill_again() {

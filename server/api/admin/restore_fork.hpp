@@ -24,9 +24,9 @@ class RestoreFork {
   boost::asio::awaitable<Result<void>> save(const DatabaseInfo& info);
   // Call it before this end of the restore is sent.
   void watch(const RestoreEnd& end, Deadline deadline);
-  // Call it if the restore may have been applied. A failure is logged, and leaves the fork as it
-  // is.
-  boost::asio::awaitable<void> add_later_writes();
+  // Call it if the restore may have been applied. A failure leaves the fork as it is. Errors:
+  // io_error, which says where those writes are.
+  boost::asio::awaitable<Result<void>> add_later_writes();
 
   // Empty if there is no fork.
   const std::string& name() const { return name_; }
