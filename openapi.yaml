@@ -677,8 +677,6 @@ paths:
           committed rows remain: send the corrected file with the same key, or with `skip_rows`.
         - `preview=true` changes nothing, and returns how the body would be read. The first 5 MiB of a file are enough
           for it, wherever they end.
-        - A cluster whose `compatibility` is 0.3 or 0.4 has that release's defaults for `titles`, `spaces`,
-          `empty_rows`, `repeated_headers` and `conversions`.
       parameters:
         - name: sql
           in: query
@@ -4920,7 +4918,7 @@ paths:
       x-permission: admin
       summary: Return a setting to its default
       description: |
-        It is checked like any change. `compatibility` cannot be unset.
+        It is checked like any change.
       parameters:
         - $ref: '#/components/parameters/SettingName'
         - $ref: '#/components/parameters/RequestId'
@@ -9398,11 +9396,8 @@ components:
     SettingsState:
       type: object
       description: Where the nodes disagree about settings, or cannot follow them.
-      required: [compatibility, backups_paused, differences, problems]
+      required: [backups_paused, differences, problems]
       properties:
-        compatibility:
-          type: string
-          description: The release that this process follows where releases give different results.
         backups_paused:
           type: boolean
           description: The cluster was restored or recovered, and `backup-to` has not been set again.
@@ -9610,8 +9605,7 @@ components:
           enum: [leader, follower, witness, learner, master, backup]
           description: |
             A witness votes and keeps the log, but has no data. A learner receives
-            everything and does not vote yet. Only a server with the setting `legacy-roles` says `master` and `backup`,
-            instead of `leader` and `follower`.
+            everything and does not vote yet.
         preferred_leader:
           type: boolean
           description: It is elected first.

@@ -15,8 +15,7 @@ waiting usual ./dev test
 for group in openapi sdk cluster mount volume released chaos packages machines api; do
   waiting "$group" ./dev test long "$group"
 done
-for release in 9742d606 9703e153; do waiting "$release" ./dev released "$release" --changed; done
-waiting upgrades ./dev upgrades 9703e153
+waiting upgrades ./dev upgrades
 waiting tsan ./dev tsan cluster
 waiting asan-fuse ./dev asan mount volume
 waiting tsan-fuse ./dev tsan mount volume

@@ -55,10 +55,6 @@ std::optional<GivenSetting> find_given(const Setting& setting, const ConfigSourc
     return GivenSetting{.values = setting.is_list ? split_at_commas(text) : std::vector{text},
                         .place = variable};
   }
-  if (const auto found = sources.environment.find("QUORATE_COMPAT");
-      setting.name == "compatibility" && found != sources.environment.end() &&
-      !found->second.empty())
-    return GivenSetting{.values = {found->second}, .place = found->first};
   if (const auto entry = file.find(setting.name); entry != file.end()) return entry->second;
   return std::nullopt;
 }

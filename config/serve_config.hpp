@@ -47,8 +47,6 @@ struct ServeConfig {
   std::chrono::milliseconds log_slow{0};
   // Nobody has to log in, wherever the server listens.
   bool insecure = false;
-  // GET /v1/cluster says "master" and "backup" for "leader" and "follower".
-  bool legacy_roles = false;
   // File with a token that is always an admin's. Empty if there is none.
   std::string admin_token_file;
   // File with the private key of the nodes' CA. Empty if this node does not have it.

@@ -92,14 +92,6 @@ Applied apply_cors_origins(ServeConfig& config, std::string_view given) {
   return {};
 }
 
-Applied apply_compatibility(ServeConfig& config, std::string_view given) {
-  const std::optional<Compatibility> release = parse_compatibility(given);
-  if (!release)
-    return std::unexpected("must be a release from 0.1 to " + to_string(kNewestCompatibility));
-  config.cluster.limits.compatibility = *release;
-  return {};
-}
-
 Applied apply_node_id(ServeConfig& config, std::string_view given) {
   if (!is_node_id(given))
     return std::unexpected("must be 1 to 64 letters, digits, '-', '_' and '.'");
@@ -259,24 +251,6 @@ void add_basic_settings(std::vector<Setting>& settings) {
   settings.push_back(threads(
       "reader-threads", group, [](ServeConfig& c) -> auto& { return c.cluster.reader_threads; },
       "Threads that run queries, each with a read connection of its own to each node."));
-  settings.push_back(
-      {.name = "legacy-roles",
-       .group = group,
-       .value_name = "",
-       .documentation = "For outdated clients: GET /v1/cluster names the roles master and "
-                        "backup instead of leader and follower.",
-       .default_text = {},
-       .is_switch = true,
-       .apply = boolean_setter([](ServeConfig& c) -> auto& { return c.legacy_roles; })});
-  settings.push_back(
-      {.name = "compatibility",
-       .group = group,
-       .value_name = "RELEASE",
-       .documentation =
-           "The release to follow where two releases give different results for the same request. "
-           "A new cluster records its own, and upgrades never change it.",
-       .default_text = {},
-       .apply = apply_compatibility});
   add_log_settings(settings, group);
   settings.push_back(
       {.name = "cors-origins",
@@ -366,8 +340,7 @@ void add_http_settings(std::vector<Setting>& settings) {
        .value_name = "MS|off",
        .documentation =
            "How long the server keeps serving after SIGTERM while /readyz fails, so that load "
-           "balancers notice. Without --node-id, or with compatibility 0.3 or earlier, it is off "
-           "unless you set it.",
+           "balancers notice. Without --node-id, it is off unless you set it.",
        .default_text = std::to_string(HttpTimeouts().shutdown_delay.count()),
        .apply = setter([](ServeConfig& c) -> auto& { return c.http.timeouts.shutdown_delay; },
                        parse_milliseconds_or_off)});
@@ -376,8 +349,7 @@ void add_http_settings(std::vector<Setting>& settings) {
 // Returns true if the setting applies to a witness, which has no database and takes no part in
 // dual_write.
 bool is_for_witness(const Setting& setting) {
-  constexpr std::array<std::string_view, 28> kNames{"listen",
-                                                    "legacy-roles",
+  constexpr std::array<std::string_view, 27> kNames{"listen",
                                                     "tls-cert",
                                                     "tls-key",
                                                     "tls-client-ca",

@@ -66,7 +66,7 @@ void check_paths(const ServeConfig& config, std::vector<std::string>& errors) {
            {"-wal", "-shm", "-journal", "-state", "-state-wal", "-state-shm", ".closed"})
         files.push_back(resolve(node.database) + suffix);
       files.insert(files.end(), {node.database + "-catalog", node.database + "-databases",
-                                 node.database + "-secrets", node.database + "-compatibility"});
+                                 node.database + "-secrets"});
     }
     files.insert(files.end(), {node.log, node.log + ".reserve"});
     const auto shared = std::ranges::find_if_not(files, is_new);
@@ -288,7 +288,7 @@ std::vector<std::string> find_unknown(const std::map<std::string, std::string>& 
                                       const std::vector<Setting>& settings) {
   // QUORATE_CONFIG names the file; the others are for commands that talk to a server.
   const std::set<std::string> others{"QUORATE_CONFIG", "QUORATE_URL",    "QUORATE_CA",
-                                     "QUORATE_TOKEN",  "QUORATE_COMPAT", "QUORATE_DATABASE"};
+                                     "QUORATE_TOKEN",  "QUORATE_DATABASE"};
   std::set<std::string> known = others;
   for (const Setting& setting : serve_settings()) known.insert(environment_name(setting.name));
   std::vector<std::string> unknown;

@@ -12,7 +12,7 @@ namespace {
 // AppliedSettings must put each of these into effect.
 constexpr auto kClusterSettingNames = std::to_array<std::string_view>(
     {// What clients may send, and how it is understood.
-     "compatibility", "cors-origins", "database-domain",
+     "cors-origins", "database-domain",
      // Identity providers.
      "jwt-keys", "jwt-issuer", "jwt-audience", "jwt-user-claim", "jwt-database-claim", "jwt-role",
      "jwt-format",
@@ -27,11 +27,11 @@ constexpr auto kClusterSettingNames = std::to_array<std::string_view>(
      "default-timeout-ms", "max-timeout-ms", "key-retention-ms", "statement-time-ms",
      "busy-write-time-ms", "turn-silence-ms", "turn-time-ms", "stream-time-ms"});
 
-constexpr std::array<std::string_view, 20> kCommonSettingNames{
+constexpr std::array<std::string_view, 19> kCommonSettingNames{
     // The cluster's.
     "backup-to", "backup-key-file", "backup-every-ms", "backup-keep-ms", "jwt-keys", "jwt-issuer",
     "jwt-audience", "jwt-role", "cors-origins", "max-body-bytes", "max-result-rows",
-    "default-timeout-ms", "statement-time-ms", "compatibility",
+    "default-timeout-ms", "statement-time-ms",
     // A node's.
     "listen", "data-dir", "tls-cert", "tls-key", "max-result-memory-bytes", "log-level"};
 

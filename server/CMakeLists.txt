@@ -20,16 +20,11 @@ file(ARCHIVE_CREATE OUTPUT ${QUORATE_DOCS_SCRIPT} PATHS ${REDOC}/redoc.js FORMAT
      COMPRESSION_LEVEL 9)
 configure_file(api/pages/docs_script.cpp.in docs_script.cpp @ONLY)
 
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS app/added_fields.json)
-file(READ app/added_fields.json QUORATE_ADDED_FIELDS_TEXT)
-configure_file(app/added_fields_text.cpp.in added_fields_text.cpp @ONLY)
-
 add_subdirectory(console)
 
 file(GLOB_RECURSE SOURCES CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} *.cpp)
 list(FILTER SOURCES EXCLUDE REGEX "^(cli/|main\\.cpp)")
 add_library(quorate_server STATIC ${SOURCES}
-  ${CMAKE_CURRENT_BINARY_DIR}/added_fields_text.cpp
   ${CMAKE_CURRENT_BINARY_DIR}/docs_script.cpp
   ${CMAKE_CURRENT_BINARY_DIR}/openapi_text.cpp
 )

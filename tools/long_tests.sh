@@ -94,29 +94,6 @@ command_fuzz_api() {
   exec /usr/bin/python3 -m tests.openapi.fuzz "$@"
 }
 
-command_released() {
-  local release creator binary releases=(2aa78ee 661975b de06dacc fde1d31b 9703e153 "$LAST_RELEASE") servers=()
-  [[ ${1:--} == -* ]] || releases=("$1")
-  setup
-  build release quorate sqlite_shared
-  [[ ${1:-} == 2aa78ee ]] || { install_for_group api; start_postgres; }
-  install_for_group sdk
-  if [[ ${releases[*]} =~ 9703e153|$LAST_RELEASE ]]; then
-    install_for_group mount
-    install_for_group volume
-  fi
-  for release in "${releases[@]}"; do
-    # A build takes a quarter of an hour, so with --changed, 0.4 stands in for the older ones that are missing.
-    creator=$release
-    if [[ $* == *--changed* && $release =~ ^(2aa78ee|661975b|de06dacc)$ && ! -x $(kept_release "$release") ]]; then
-      creator=fde1d31b
-    fi
-    binary=$(release_binary "$creator")
-    servers+=("--server=$creator=$binary")
-  done
-  /usr/bin/python3 -m tools.released "$@" "${servers[@]}"
-}
-
 # upgrades [REF]: from the last release, or from any since 0.2.
 command_upgrades() {
   local release=${1:-$LAST_RELEASE} binary file tests=(cluster/test_rolling_upgrade.py)

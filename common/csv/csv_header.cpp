@@ -201,7 +201,6 @@ std::optional<HeaderPlace> find_split_lines(const CsvSample& sample) {
 
 // A table without commas below a title is also a valid file of one column.
 Result<HeaderPlace> check_one_column(std::span<const CsvSample> samples,
-                                     const std::optional<HeaderPlace>& titled,
                                      const CsvOptions& options) {
   const CsvSample& usual = samples.front();
   std::optional<HeaderPlace> split;
@@ -216,9 +215,7 @@ Result<HeaderPlace> check_one_column(std::span<const CsvSample> samples,
   const CsvTitles titles(table.sample->records, table.index);
   const std::string advice = "If " + shown_cell(usual.records.front().cells.front()) +
                              " is a title, use " + header_option(options, header) + ".";
-  const bool is_marked =
-      titled && CsvTitles(titled->sample->records, titled->index).is_header_marked();
-  if (!titles.speak_against_one_column() || (options.presumes_one_column && !is_marked))
+  if (!titles.speak_against_one_column())
     return HeaderPlace{.sample = &usual,
                        .other_reading = "The file is read as one column. " + advice};
   if (certain && (titles.is_header_marked() || header.filled > 2)) return table;
@@ -322,7 +319,7 @@ Result<HeaderPlace> find_header(std::span<const CsvSample> samples, const CsvOpt
   if (options.skips_titles == true) {
     if (const auto below = skip_declared_titles(samples, chosen)) return *below;
   }
-  if (is_one_column(chosen)) return check_one_column(samples, titled, options);
+  if (is_one_column(chosen)) return check_one_column(samples, options);
   place = check_padded_title(*place, options);
   if ((place && begins_with_table) || options.skips_titles == false) return place;
   // The first record is in doubt as a header, or the rows do not fit it.

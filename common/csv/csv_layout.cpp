@@ -85,30 +85,14 @@ Result<void> match_columns(CsvLayout& layout, const CsvOptions& options, const C
   return csv_line_error(layout.header_line, " names no column that can be written.");
 }
 
-// Whether nine of ten fields after a separator begin with a space.
-bool is_mostly_spaced(HeaderPlace place) {
-  std::size_t cells = 0;
-  std::size_t spaced = 0;
-  for (const SampleRecord& record : place.sample->records | std::views::drop(place.index)) {
-    for (const std::string& cell : record.cells | std::views::drop(1)) {
-      cells += cell.empty() ? 0 : 1;
-      spaced += cell.starts_with(' ') ? 1 : 0;
-    }
-  }
-  return spaced != 0 && spaced * 10 >= cells * 9;
-}
-
 // Returns true if the spaces after separators are no part of the values.
 bool are_spaces_padding(HeaderPlace place, const CsvOptions& options, const CsvTarget& target) {
   if (options.skips_spaces || place.sample->syntax.skips_spaces) return false;
-  if (options.presumes_padding) return is_mostly_spaced(place);
   const SampleRecord& first = place.record();
   const auto records = place.sample->records | std::views::drop(place.index);
   if (first.used < 2 || std::ranges::count(first.is_quoted, true) != 0 || !first.is_spaced())
     return false;
-  const bool are_all_spaced = std::ranges::all_of(records, &SampleRecord::is_spaced);
-  if (options.header_line == 0) return are_all_spaced;
-  if (options.presumes_data && !are_all_spaced) return false;
+  if (options.header_line == 0) return std::ranges::all_of(records, &SampleRecord::is_spaced);
   // Names do not begin with spaces, unless the table shows that they do.
   return std::ranges::count(target.names, first.cells[first.used - 1]) == 0;
 }

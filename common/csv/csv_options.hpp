@@ -29,13 +29,6 @@ struct CsvOptions {
   std::optional<bool> skips_spaces = {};
   std::optional<bool> skips_repeated_headers = {};
   std::optional<bool> skips_empty_rows = {};
-  // Without `skips_spaces`: whether the spaces are left out if nearly every separator has one.
-  bool presumes_padding = false;
-  // Where no option decides: whether rows that have only separators are kept, and spaces that
-  // follow only some separators. A row that equals the header is refused then.
-  bool presumes_data = false;
-  // Whether a file that may have one column is read so, unless a header below its title is marked.
-  bool presumes_one_column = false;
   // Whether lines that look like titles are left out although that is not certain. False:
   // not even certain ones are, if they have as many fields as the header.
   std::optional<bool> skips_titles = {};

@@ -89,7 +89,7 @@ Result<bool> CsvRecords::skip(const CsvRecord& record) {
       return count_skipped(empty_rows_, record, "empty");
     const bool is_null = std::ranges::all_of(
         fields, [](const CsvField& field) { return field.text.empty() && !field.is_quoted; });
-    if (!options_.skips_empty_rows && !options_.presumes_data && width_ > 1 &&
+    if (!options_.skips_empty_rows && width_ > 1 &&
         (is_null || (fields.size() == width_ && quotes_needlessly(layout_)))) {
       has_skipped_nulls_ = true;
       return count_skipped(empty_rows_, record, "empty");
@@ -108,7 +108,7 @@ Result<bool> CsvRecords::skip(const CsvRecord& record) {
     return count_skipped(titles_, record, "title");
   }
   if (options_.skips_repeated_headers == false || !repeats_header(record)) return false;
-  if (options_.skips_repeated_headers || !(options_.presumes_data || may_row_equal_header(layout_)))
+  if (options_.skips_repeated_headers || !may_row_equal_header(layout_))
     return count_skipped(headers_, record, "header");
   return csv_line_error(
       record.line, " repeats the header. If files were joined, use " +

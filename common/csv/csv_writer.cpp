@@ -21,7 +21,6 @@ bool CsvWriter::needs_quotes(const CsvCell& cell, std::size_t width) const {
   if (text.contains(options_.separator)) return true;
   if (cell.kind != CsvCell::Kind::text) return false;
   if (options_.escapes_formulas && hides_formula(text)) return true;
-  if (options_.quotes_least) return false;
   // Below a header with commas, other separators mislead nobody.
   const bool is_name = header_.empty();
   return is_name || width == 1 ? may_need_quotes(text, is_name) : is_blob_literal(text);
@@ -36,7 +35,7 @@ void CsvWriter::append_line(std::string& out, std::vector<CsvCell>& cells) {
     ++escaped_;
   }
   // Without quotes, a row that equals the header looks like the start of another file.
-  const bool equals_header = !options_.quotes_least && cells.size() > 1 &&
+  const bool equals_header = cells.size() > 1 &&
                              std::ranges::equal(cells, header_, {}, &CsvCell::text, &CsvCell::text);
   const bool quotes_all = !header_.empty() && (equals_header || escaped_ != escaped_before);
   for (const CsvCell& cell : cells) {

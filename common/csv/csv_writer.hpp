@@ -25,8 +25,6 @@ class CsvWriter {
     std::string_view line_end = "\r\n";
     // Text that a spreadsheet would run gets an apostrophe in front.
     bool escapes_formulas = false;
-    // Adds no quotes for the sake of an import.
-    bool quotes_least = false;
     char separator = ',';
   };
 

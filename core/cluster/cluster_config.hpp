@@ -12,7 +12,6 @@
 #include <utility>
 #include <vector>
 
-#include "core/cluster/behaviours.hpp"
 #include "core/cluster/cluster_settings.hpp"
 #include "core/cluster/database_id.hpp"
 #include "core/data/consistency_mode.hpp"
@@ -107,9 +106,6 @@ struct CoreLimits {
   std::size_t streams = 100;
   // Lifetime of one stream. The database has to keep what a stream sees until it ends.
   Live<std::chrono::milliseconds> stream_time = std::chrono::milliseconds(600'000);
-  Live<Compatibility> compatibility = kNewestCompatibility;
-
-  Behaviours behaviours() const { return behaviours_of(compatibility); }
 };
 
 struct Timing {
@@ -165,8 +161,6 @@ struct ClusterConfig {
   std::string cluster_id;
   // For a new cluster; an existing one keeps its own.
   ConsistencyMode mode = ConsistencyMode::quorum;
-  // The same. Ignored if a node of an earlier release takes part in the bootstrap.
-  ClusterSettings::Values first_settings = {};
   std::string engine = "sqlite";
   std::vector<NodeConfig> nodes;
   MemberConfig member;

@@ -33,9 +33,9 @@ void Membership::remove(const NodeId& id) {
   std::erase_if(members, [&](const Member& member) { return member.id == id; });
 }
 
-void Membership::begin_with_state(ClusterSettings::Values first) {
+void Membership::begin_with_state() {
   format = kNewestFormat;
-  settings = {.version = 1, .values = std::move(first)};
+  settings = {.version = 1};
 }
 
 bool is_node_id(std::string_view text) {

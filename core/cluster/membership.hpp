@@ -54,7 +54,7 @@ struct Membership {
   void put(Member member);
   void remove(const NodeId& id);
   // Gives a new cluster the latest format, and its first settings.
-  void begin_with_state(ClusterSettings::Values first);
+  void begin_with_state();
 };
 
 // Formats one line per member: `id instance flags peer`. The instance is hexadecimal, the flags are

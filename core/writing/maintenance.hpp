@@ -2,7 +2,6 @@
 // cannot be split, so only their deadline limits them, and other writes wait.
 #pragma once
 
-#include "core/cluster/behaviours.hpp"
 #include "core/data/transaction.hpp"
 
 namespace quorate {
@@ -17,10 +16,5 @@ bool is_maintenance(const Transaction& transaction);
 // Whether one of its statements is CREATE, ALTER, DROP, REINDEX or ANALYZE, and its client has the
 // right to those. Creating something temporary does not count.
 bool changes_schema(const Transaction& transaction);
-
-// Whether it is a schema change that other writes wait for.
-inline bool is_unlimited_change(const Transaction& transaction, Compatibility release) {
-  return behaviours_of(release).has_unlimited_schema_changes && changes_schema(transaction);
-}
 
 }  // namespace quorate

@@ -82,7 +82,7 @@ PrepareLimits WriteLimits::of(std::vector<Submission>& submissions, const Batch&
           .memory_bytes = result_memory().limit() / 2,
           .stop = stop,
           .all_kept_bytes =
-              node_.limits().behaviours().limits_kept_bytes ? room.kept_bytes : kAnyGrowth};
+              room.kept_bytes};
 }
 
 // Most schema changes are quick, and share a batch. One that is not goes back to the queue like any
@@ -91,7 +91,7 @@ bool WriteLimits::may_keep_others_waiting(const Transaction& transaction) const 
   if (is_maintenance(transaction) || holds_writer(transaction)) return true;
   return !batches_.open && batches_.in_flight.empty() &&
          (scheduler_.lock().has_changed_schema() ||
-          is_unlimited_change(transaction, node_.limits().compatibility));
+          changes_schema(transaction));
 }
 
 // Returns why the schema must not be changed now, if there is a reason: a node with another version
@@ -162,7 +162,7 @@ std::optional<Error> WriteLimits::reason_to_stop(Submission& submission,
                                   ? submission.next_run_limit_us
                                   : std::min(most, allowance_.at(now));
     if (!others_wait || to_us(ran) <= turn) return std::nullopt;
-    if (turn == most && !is_unlimited_change(transaction, node_.limits().compatibility))
+    if (turn == most && !changes_schema(transaction))
       return too_long(to_us(ran));
     if (submission.next_run_limit_us == 0) allowance_.cut(now);
     submission.next_run_limit_us = std::min(most, kLongerTurn * to_us(ran));

@@ -28,7 +28,7 @@ Digest progress_before(const Transaction& step) {
 }  // namespace
 
 WriteLock::WriteLock(const CoreLimits& limits)
-    : silence_(limits.turn_silence), time_(limits.turn_time), release_(limits.compatibility) {}
+    : silence_(limits.turn_silence), time_(limits.turn_time) {}
 
 bool WriteLock::is_holder(const Transaction& step) const {
   return holder_ && step.lock.id == holder_->id && user_of_step(step) == holder_->user;
@@ -55,7 +55,7 @@ void WriteLock::note(const Transaction& step, const Result<TransactionResult>& r
   if (step.key) holder_->key = step.key->key;
   holder_->last_step_us = now_us;
   holder_->via = via;
-  holder_->has_changed_schema |= result && is_unlimited_change(step, release_);
+  holder_->has_changed_schema |= result && changes_schema(step);
   holder_->holds_writer = holds_writer(step);
   if (holder_->holds_writer) holder_->since_us = now_us;
   holder_->progress = progress_before(step);

@@ -65,7 +65,6 @@ class WriteLock {
 
   const Live<std::chrono::milliseconds> silence_;
   const Live<std::chrono::milliseconds> time_;
-  const Live<Compatibility> release_;
   std::optional<Holder> holder_;
   // Each lock that this user abandons halves the wait for their next one, until they commit one.
   std::optional<std::string> silent_user_;

@@ -35,8 +35,6 @@ struct ClusterServices {
   ServedDatabases& databases;
   // Health is judged by a read of it, and the metrics count its subscribers and webhooks.
   const ServedDatabase& main;
-  // See ServeConfig.
-  bool legacy_roles = false;
   // The files of this process's own certificates.
   std::set<std::string> certificates = {};
   // Null without --ca-key.

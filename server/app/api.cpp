@@ -16,7 +16,6 @@
 #include "core/volumes/volume_step.hpp"
 #include "server/api/router.hpp"
 #include "server/api/web_socket_upgrade.hpp"
-#include "server/app/added_fields.hpp"
 #include "server/app/commit_login.hpp"
 #include "server/app/database_address.hpp"
 #include "server/app/page_origin.hpp"
@@ -477,7 +476,6 @@ void Api::begin(HttpRequest& request) const {
 void Api::complete(HttpResponse& response, const HttpRequest& request) const {
   if (response.problem && request.route != nullptr && request.route->body == RouteBody::libsql)
     explain_to_libsql(response);
-  hide_added_fields(response, request, *services_.limits.core.compatibility);
   if (services_.process.draining) response.close = true;
   if (!response.index) response.index = services_.main.access.database.applied_index();
   // If the memory budget is exhausted, the response is sent anyway, because it may report a

@@ -11,7 +11,6 @@
 #include "server/cluster/copy_report.hpp"
 #include "server/cluster/recovery.hpp"
 #include "server/legacy/former_database.hpp"
-#include "server/legacy/release_note.hpp"
 
 namespace quorate {
 namespace {
@@ -118,8 +117,6 @@ int run_recover(const RecoverOptions& options, std::istream& in, std::ostream& o
   if (cluster_id.empty()) cluster_id = new_cluster_id();
   if (!options.yes && (::isatty(STDIN_FILENO) == 0 || !is_confirmed(*kept, in, out)))
     return refuse("Nothing was changed. Confirm with --yes.");
-  if (auto noted = legacy::note_release_of_files(options.cluster); !noted)
-    return refuse(noted.error().message);
   if (auto done = begin_recovery(*kept, cluster_id); !done)
     return refuse(done.error().message + ". Nothing was changed.");
   return finish_recovery(*kept, copies, options.choices, out);

@@ -237,7 +237,6 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
       [&](const ServeConfig& now) { request_settings.replace(live_settings(now)); });
   if (auto usable = applied.begin_with(config); !usable) return report(usable.error());
   access->jwt = [&applied] { return applied.jwt(); };
-  config.cluster.first_settings = {{"compatibility", to_string(kNewestCompatibility)}};
   LoadedConfig own = loaded;
   applied.connect(config);
   if (auto usable = check_webhook_authorities(config.history.webhook_authorities); !usable)
@@ -292,7 +291,6 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
                            .metrics = metrics,
                            .databases = databases,
                            .main = *databases.main(),
-                           .legacy_roles = config.legacy_roles,
                            .authority = (*credentials)->authority(),
                            .node_gate = (*credentials)->gate()};
   services.certificates = {config.http.tls.certificate, config.cluster.member.certificate};
@@ -328,7 +326,7 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
   const Result<void> accepted = bootstrap.finish();
   // A process with all nodes has nobody to leave its clients to.
   const bool delays =
-      (!config.cluster.member.id.empty() && limits.core.behaviours().delays_shutdown) ||
+      !config.cluster.member.id.empty() ||
       loaded.given.contains("shutdown-delay-ms");
   const auto delay = delays ? config.http.timeouts.shutdown_delay : std::chrono::milliseconds(0);
   const ShutdownWatchdog deadline(delay + 2 * config.http.timeouts.shutdown + 2 * kLastAnswers);

@@ -90,7 +90,7 @@ Result<void> ClusterMember::Impl::found(const std::map<NodeId, PeerHello>& prese
   const bool are_all_current = std::ranges::all_of(config.member.initial, [&](const auto& each) {
     return each.first == id || present.at(each.first).formats.newest >= kProtocolOfState;
   });
-  if (are_all_current) cluster.membership.begin_with_state(config.first_settings);
+  if (are_all_current) cluster.membership.begin_with_state();
   spdlog::info("node {} bootstraps cluster {} with {} nodes", id, cluster.cluster_id,
                cluster.membership.members.size());
   return belong(cluster, *empty ? Position{} : kAdopted);

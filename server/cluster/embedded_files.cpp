@@ -48,7 +48,7 @@ Membership membership_of(const ClusterConfig& config, const FilesById& files) {
                     .instance = files.at(node.id).stored.instance,
                     .preferred = node.preferred_leader});
   }
-  membership.begin_with_state(config.first_settings);
+  membership.begin_with_state();
   return membership;
 }
 

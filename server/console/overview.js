@@ -77,8 +77,7 @@ function lagText({ lag, engine }) {
 }
 
 function NodeCard({ node, logBytes, canChange, onLead, onRemove }) {
-  // The server's setting legacy-roles gives two roles other names.
-  const role = { master: "leader", backup: "follower" }[node.role] ?? node.role;
+  const { role } = node;
   const canLead = role === "follower" && node.state === "running";
   return html`
     <li class="card node" data-node=${node.id}>

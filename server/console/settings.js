@@ -17,8 +17,6 @@ const VIEWS = {
   Nodes: ({ scope }) => scope === "node",
 };
 
-const ALWAYS_SET = "compatibility";
-
 export const BACKUP_SETTING = "#/settings/backup-to";
 
 /**
@@ -50,7 +48,7 @@ function Line({ setting, onOpen }) {
         ${scope === "cluster" && html`
           <button type="button" aria-label=${`Set ${name}`}
                   onClick=${() => onOpen({ form: SetDialog, setting })}>Set…</button>`}
-        ${value !== null && name !== ALWAYS_SET && html`
+        ${value !== null && html`
           <button type="button" aria-label=${`Unset ${name}`}
                   onClick=${() => onOpen({ form: UnsetDialog, setting })}>Unset…</button>`}
         ${scope === "node" && html`<span class="small quiet">set on each node</span>`}

@@ -13,9 +13,7 @@
 #include "core/storage/links.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/connection/sqlite_setup.hpp"
-#include "engines/sqlite/pages/checks/state_stamps.hpp"
 #include "engines/sqlite/pages/layout/own_row.hpp"
-#include "engines/sqlite/pages/state/state_database.hpp"
 #include "server/legacy/former_restore.hpp"
 #include "server/legacy/sql_runner.hpp"
 
@@ -182,28 +180,6 @@ bool is_former_database(const NodeConfig& node) {
   // A database never returns to the former format.
   if (!without_wal.value_or(true)) return false;
   return (has_wal(node.database) ? is_former(node.database, true) : without_wal).value_or(false);
-}
-
-std::optional<Compatibility> release_of_files(const NodeConfig& node) {
-  const auto found = attempt([&]() -> Result<std::optional<Compatibility>> {
-    if (node.witness || !fs::is_directory(node.log) || is_former_database(node))
-      return std::nullopt;
-    const fs::path state = pages::state_file_of(node.database);
-    if (!fs::exists(state)) {
-      SQLite::Database database = open_for_reading(node.database, has_wal(node.database));
-      const std::optional<std::int64_t> format = pages::find_file_format(database);
-      return format && *format < std::to_underlying(ClusterFormat::pages)
-                 ? std::optional(Compatibility::v0_2)
-                 : std::nullopt;
-    }
-    // This first look leaves the files of later releases untouched.
-    if (SQLite::Database stored = open_for_reading(state, false); pages::has_stamps(stored))
-      return Compatibility::v0_4;
-    SQLite::Database whole = open_for_reading(state, has_wal(state));
-    if (!whole.tableExists("state") || pages::has_stamps(whole)) return std::nullopt;
-    return Compatibility::v0_3;
-  });
-  return found.value_or(std::nullopt);
 }
 
 Result<FormerMeta> read_former_meta(const NodeConfig& node, bool checks_pages) {

@@ -25,10 +25,6 @@ struct FormerMeta {
 // Changes nothing, and reads only a few pages.
 bool is_former_database(const NodeConfig& node);
 
-// Returns the release from 0.2 on that has run the node's files last, if they show it. Later ones
-// count as 0.4. Changes nothing.
-std::optional<Compatibility> release_of_files(const NodeConfig& node);
-
 // Changes nothing. With `checks_pages`, reads the whole file. Errors: corrupt, io_error.
 Result<FormerMeta> read_former_meta(const NodeConfig& node, bool checks_pages);
 

@@ -15,7 +15,6 @@
 #include "server/cluster/member_endpoint.hpp"
 #include "server/legacy/former_node.hpp"
 #include "server/legacy/log_agreement.hpp"
-#include "server/legacy/release_note.hpp"
 #include "server/peer/peer_endpoint.hpp"
 
 namespace quorate::legacy {
@@ -58,7 +57,6 @@ Result<void> wait_until(const std::function<Result<bool>()>& is_done,
 Result<void> agree_and_finish(const ClusterConfig& config, std::vector<FormerNode>& nodes,
                               const std::vector<std::unique_ptr<FileLogStore>>& voters,
                               LocalTransport& transport, const StopCheck& is_stopping) {
-  if (auto noted = note_release(config, Compatibility::v0_1); !noted) return noted;
   std::list<LogAgreement> agreements;
   const auto add = [&](FileLogStore& log, std::optional<Position> applied) {
     agreements.emplace_back(LogAgreement::Options{.id = log.identity().node,
@@ -184,7 +182,7 @@ Result<void> upgrade_sql_logs(const ClusterConfig& config, const StopCheck& is_s
     cluster_id = former->meta().cluster_id;
     nodes.push_back(std::move(*former));
   }
-  if (nodes.empty()) return note_release_of_files(config);
+  if (nodes.empty()) return {};
   return config.member.id.empty() ? upgrade_embedded(config, nodes, is_stopping)
                                   : upgrade_member(config, nodes, is_stopping);
 }

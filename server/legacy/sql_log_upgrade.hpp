@@ -11,7 +11,7 @@
 
 namespace quorate::legacy {
 
-// Writes the note of release_note.hpp, and does no more unless a node has such files. Blocks until
+// Does nothing unless a node has such files. Blocks until
 // a majority of the voters takes part, for ten minutes at most. Errors: shutting_down
 // (`is_stopping` returned true), no_leader, corrupt, identity_mismatch, io_error, disk_full.
 Result<void> upgrade_sql_logs(const ClusterConfig& config,

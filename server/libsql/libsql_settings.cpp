@@ -23,8 +23,7 @@ bool has_do_update(std::string_view sql) {
 }  // namespace
 
 // SQLite ignores foreign_keys within a transaction. Tools that send OFF there count on its default,
-// which is off, so here it holds until the transaction ends or sends ON. Up to release 0.3, it was
-// ignored there, and only put the check off until the commit elsewhere.
+// which is off, so here it holds until the transaction ends or sends ON.
 LibsqlAnswer LibsqlStream::use_pragma(const PragmaUse& use) {
   const bool is_about_keys = use.pragma == StreamPragma::foreign_keys;
   const bool is_off_for_stream = is_about_keys && transaction_.checks_references_at_end;
@@ -32,10 +31,9 @@ LibsqlAnswer LibsqlStream::use_pragma(const PragmaUse& use) {
     const bool is_on = !is_off_for_stream && pragmas_.is_on(use.pragma);
     return {.columns = {std::string(use.name)}, .rows = {{std::int64_t{is_on ? 1 : 0}}}};
   }
-  const bool is_ignored = is_about_keys && !access_.limits.behaviours().obeys_foreign_keys_pragma;
   if (is_about_keys && !is_in_transaction_) {
     transaction_.checks_references_at_end = !*use.value;
-  } else if (!is_ignored && !is_off_for_stream && access_.dialect == SqlDialect::sqlite) {
+  } else if (!is_off_for_stream && access_.dialect == SqlDialect::sqlite) {
     pragmas_.set(use.pragma, *use.value);
   }
   note_orphans();
@@ -43,8 +41,7 @@ LibsqlAnswer LibsqlStream::use_pragma(const PragmaUse& use) {
 }
 
 void LibsqlStream::note_orphans() {
-  transaction_.keeps_orphans = (transaction_.checks_references_at_end &&
-                                access_.limits.behaviours().obeys_foreign_keys_pragma) ||
+  transaction_.keeps_orphans = transaction_.checks_references_at_end ||
                                pragmas_.has_sent_foreign_keys();
 }
 

@@ -7,7 +7,7 @@
 namespace quorate {
 
 bool keeps_stored_json(const RowLayout& layout, const std::string& column) {
-  return layout.dialect == SqlDialect::sqlite && !layout.has_plain_scalars &&
+  return layout.dialect == SqlDialect::sqlite &&
          std::ranges::count(layout.json_columns, column) != 0;
 }
 

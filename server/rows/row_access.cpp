@@ -67,10 +67,6 @@ RowAnswer<RowTable> find_row_table(const DatabaseAccess& access, RowOptions& opt
   Result<RowLayout> layout = layout_of(table);
   if (!layout) co_return fail(layout);
   layout->dialect = access.dialect;
-  const Behaviours behaviours = access.limits.behaviours();
-  layout->has_plain_scalars =
-      behaviours.has_plain_json_scalars && access.dialect == SqlDialect::sqlite;
-  if (!behaviours.has_json_columns) layout->json_columns.clear();
   co_return RowTable{
       .description = std::move(table), .layout = std::move(*layout), .database = access.id};
 }

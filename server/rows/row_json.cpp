@@ -25,7 +25,7 @@ class RowWriter {
  public:
   RowWriter(const RowLayout& layout, IntegerStyle integers)
       : integers_(integers),
-        has_scalar_documents_(layout.dialect == SqlDialect::sqlite && !layout.has_plain_scalars) {
+        has_scalar_documents_(layout.dialect == SqlDialect::sqlite) {
     for (const std::string& column : layout.columns) {
       std::string prefix = columns_.empty() ? "{" : ",";
       append_json_string(prefix, column);

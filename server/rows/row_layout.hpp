@@ -33,9 +33,6 @@ struct RowLayout {
   std::optional<std::size_t> version = {};
   VersionKind kind_of_version = {};
   SqlDialect dialect = SqlDialect::sqlite;
-  // As up to release 0.3: a JSON column has documents only for objects and arrays, and a string
-  // that is sent for it is its text.
-  bool has_plain_scalars = false;
 
   bool has_column(std::string_view column) const;
 };

@@ -47,7 +47,7 @@ void AppliedSettings::connect(ServeConfig& config) {
       &CoreLimits::result_bytes, &CoreLimits::kept_result_bytes, &CoreLimits::key_retention,
       &CoreLimits::default_timeout, &CoreLimits::max_timeout, &CoreLimits::statement_time,
       &CoreLimits::busy_write_time, &CoreLimits::turn_silence, &CoreLimits::turn_time,
-      &CoreLimits::stream_time, &CoreLimits::compatibility);
+      &CoreLimits::stream_time);
 }
 
 void AppliedSettings::apply_limits(const ServeConfig& config) {

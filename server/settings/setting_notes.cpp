@@ -11,7 +11,8 @@ void put_note_texts(Encoder& out, std::initializer_list<std::string_view> texts)
 
 void put_note(Encoder& out, const SettingsReport& report) {
   out.put(report.version);
-  put_note_texts(out, {to_string(report.noted_release)});
+  // This field is not used.
+  put_note_texts(out, {""});
   out.put(static_cast<std::uint32_t>(report.own.size()));
   for (const auto& [name, own] : report.own) put_note_texts(out, {name, own.value, own.source});
   out.put(static_cast<std::uint32_t>(report.problems.size()));
@@ -41,7 +42,7 @@ void put_note(Encoder& out, const TrialVerdict& verdict) {
 
 SettingsReport get_settings_report(Decoder& in) {
   SettingsReport report{.version = in.get<std::uint64_t>()};
-  report.noted_release = parse_compatibility(in.get_view()).value_or(report.noted_release);
+  std::ignore = in.get_view();
   for (auto left = in.get_count(sizeof(std::uint32_t)); left != 0; --left) {
     OwnSetting& own = report.own[in.get_string()];
     own = {.value = in.get_string(), .source = in.get_string()};

@@ -24,8 +24,6 @@ struct OwnSetting {
 struct SettingsReport {
   // Of the cluster's settings that are in effect there.
   std::uint64_t version = 0;
-  // See legacy::noted_release().
-  Compatibility noted_release = Compatibility::v0_4;
   std::map<std::string, OwnSetting> own = {};
   std::vector<SettingMistake> problems = {};
   // Members respond with a SecretCopy.

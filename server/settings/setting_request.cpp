@@ -56,12 +56,7 @@ Result<SettingRequest> checked_setting_request(SettingRequest request, const Sec
   if (!is_of_cluster(name))
     return bad_setting(name + " is a setting of each node. Give it as --" + name +
                        ", or in the node's configuration file.");
-  if (!request.value) {
-    if (name == "compatibility")
-      return bad_setting(
-          "A cluster always has a compatibility. Set it to another release instead.");
-    return request;
-  }
+  if (!request.value) return request;
   if (auto valid = check_setting_value(*request.setting, *request.value); !valid)
     return fail(valid);
   const bool is_url =

@@ -1,13 +1,9 @@
 #include "server/settings/settings_follower.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <algorithm>
 
 #include "config/setting_values.hpp"
-#include "core/coordinator/blocking_call.hpp"
 #include "server/backup/stores/directory_id.hpp"
-#include "server/legacy/release_note.hpp"
 
 namespace quorate {
 namespace {
@@ -18,7 +14,6 @@ constexpr std::chrono::milliseconds kFirstSettingsLookTime{10};
 constexpr std::chrono::seconds kSettingsRoundTime{1};
 constexpr std::chrono::seconds kTargetRetryTime{5};
 constexpr std::chrono::minutes kTargetCheckTime{10};
-constexpr std::chrono::seconds kRecordingTime{5};
 
 std::map<std::string, OwnSetting> shown_own_settings(const LoadedConfig& own) {
   std::map<std::string, OwnSetting> shown;
@@ -45,9 +40,7 @@ SettingsFollower::SettingsFollower(RunningCluster& running, const NodeSettings& 
     : running_(running),
       node_(node),
       applied_(applied),
-      peers_(peers),
-      noted_release_(running.databases() == nullptr ? Compatibility::v0_4
-                                                    : legacy::noted_release(running.config())) {
+      peers_(peers) {
   apply_again();
   thread_ = repeat_in_background(
       [this, was_ready = running.databases() == nullptr](const std::stop_token& stop) mutable {
@@ -72,9 +65,7 @@ void SettingsFollower::apply_again() {
 
 ClusterSettings::Values SettingsFollower::values() const {
   const auto known = running_.cluster().known_settings();
-  ClusterSettings::Values all = known ? known->values : ClusterSettings::Values();
-  all.try_emplace("compatibility", to_string(noted_release_.load()));
-  return all;
+  return known ? known->values : ClusterSettings::Values();
 }
 
 bool SettingsFollower::is_current() const {
@@ -85,11 +76,9 @@ bool SettingsFollower::is_current() const {
 void SettingsFollower::follow(const std::stop_token& stop) {
   const bool is_round = SteadyTime::clock::now() >= next_round_;
   const auto known = running_.cluster().known_settings();
-  if (known && !known->values.contains("compatibility") && is_round) keep_compatibility(stop);
   // A node that is being reopened knows nothing for a while.
   if (const std::string id = running_.cluster().known_cluster_id(); known && !id.empty()) {
-    ClusterSettings::Values now = known->values;
-    now.try_emplace("compatibility", to_string(noted_release_.load()));
+    const ClusterSettings::Values& now = known->values;
     const bool has_changed = now != values_ || id != cluster_id_;
     const bool retries =
         !report_.problems.empty() && (is_round || known->version != report_.version);
@@ -118,7 +107,6 @@ void SettingsFollower::apply(const ClusterSettings::Values& now, bool has_change
     resolved.problems.push_back({.name = "jwt-keys", .detail = done.error().message});
   if (const auto done = applied_.apply_backup(resolved.config.backup, running_); !done)
     resolved.problems.push_back({.name = "backup-to", .detail = done.error().message});
-  report_.noted_release = noted_release_;
   report_.own = shown_own_settings(node_.own());
   report_.problems = std::move(resolved.problems);
   report_.lacking_secrets = std::move(resolved.lacking_secrets);
@@ -152,29 +140,6 @@ bool SettingsFollower::has_other_directory() const {
   return std::ranges::any_of(
       peers_.reports(running_.cluster().known_status()), [this](const auto& each) {
         return !each.second.directory_id.empty() && each.second.directory_id != directory_id_;
-      });
-}
-
-void SettingsFollower::keep_compatibility(const std::stop_token& stop) {
-  const ClusterStatus status = running_.cluster().known_status();
-  for (const auto& [node, report] : peers_.reports(status)) {
-    if (report.noted_release >= noted_release_.load()) continue;
-    noted_release_ = report.noted_release;
-    if (const auto noted = legacy::note_release(running_.config(), report.noted_release); !noted)
-      spdlog::warn("cannot note the cluster's compatibility: {}", noted.error().message);
-  }
-  if (!status.is_upgraded || status.leader != status.source) return;
-  // A new leader may not have applied an admin's choice yet.
-  const auto latest = call_until_stopped<std::shared_ptr<const Accounts>>(
-      stop, kRecordingTime,
-      [&](Deadline, auto done) { running_.cluster().latest_accounts(std::move(done)); });
-  const auto known = running_.cluster().known_settings();
-  if (!latest || !known || known->values.contains("compatibility")) return;
-  // The next round shows the outcome.
-  [[maybe_unused]] const auto recorded =
-      call_until_stopped<std::uint64_t>(stop, kRecordingTime, [&](Deadline deadline, auto done) {
-        running_.cluster().change_settings({{"compatibility", to_string(noted_release_.load())}},
-                                           {.deadline = deadline}, std::move(done));
       });
 }
 

@@ -1,6 +1,5 @@
 // Keeps the cluster's settings in effect in this process, on a thread of its own, and reports how
-// that went. A cluster that has recorded no `compatibility` gets it from the members' notes, and
-// its leader records that once the way back has ended. PostgreSQL records none, and follows 0.4.
+// that went.
 #pragma once
 
 #include <atomic>
@@ -24,7 +23,7 @@ class SettingsFollower {
   void stop() { thread_ = {}; }
   // These three may be called on any thread. The first blocks until the node's own are in effect.
   void apply_again();
-  // Returns the cluster's values, always with a `compatibility`.
+  // Returns the cluster's values.
   ClusterSettings::Values values() const;
   // Whether all that this process knows is in effect.
   bool is_current() const;
@@ -34,13 +33,11 @@ class SettingsFollower {
   void apply(const ClusterSettings::Values& now, bool has_changed);
   void watch_backup_target(const std::stop_token& stop);
   bool has_other_directory() const;
-  void keep_compatibility(const std::stop_token& stop);
 
   RunningCluster& running_;
   const NodeSettings& node_;
   AppliedSettings& applied_;
   SettingPeers& peers_;
-  std::atomic<Compatibility> noted_release_;
   std::atomic<std::uint64_t> applied_version_ = 0;
   // Guards all below, except the thread.
   std::mutex mutex_;

@@ -36,8 +36,7 @@ JsonTree to_json(const Setting& setting, const SettingsOverview& overview) {
 }
 
 JsonTree to_json(const SettingsStatus& status) {
-  return {{"compatibility", to_string(status.compatibility)},
-          {"backups_paused", status.backups_paused},
+  return {{"backups_paused", status.backups_paused},
           {"differences", remarks_json(status.differences)},
           {"problems", remarks_json(status.problems)}};
 }

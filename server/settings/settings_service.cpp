@@ -85,9 +85,7 @@ SettingsOverview SettingsService::overview(const ClusterStatus& cluster) const {
 }
 
 SettingsStatus SettingsService::status(const ClusterStatus& cluster) const {
-  SettingsStatus judged = judge_settings(overview(cluster), cluster);
-  judged.compatibility = running_.config().limits.compatibility;
-  return judged;
+  return judge_settings(overview(cluster), cluster);
 }
 
 void SettingsService::change(SettingRequest request, Cluster::Callback<Warnings> done) {
@@ -132,7 +130,6 @@ Result<SettingsService::Warnings> SettingsService::make_change(SettingRequest wa
   SettingsChange change{{name, request->value}};
   if (name == "backup-to")
     change[kBackupOwner] = request->value ? std::optional(cluster.cluster_id) : std::nullopt;
-  if (!cluster.is_upgraded) change.try_emplace("compatibility", present.at("compatibility"));
   const Result<ClusterSettings> changed = changed_settings({.values = present}, change);
   if (!changed) return fail(changed);
   const bool is_long = name == "backup-to" || accepts_secret(name);

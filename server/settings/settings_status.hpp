@@ -26,8 +26,6 @@ struct SettingRemark {
 };
 
 struct SettingsStatus {
-  // As this process follows it.
-  Compatibility compatibility = kNewestCompatibility;
   bool has_backup_target = false;
   bool backups_paused = false;
   // One of the `problems`, if nodes back up to different directories or buckets. Otherwise empty.

@@ -49,7 +49,7 @@ def load_csv(way, server, folder, data, table="t", **options):
 def export(way, server, folder, sql):
     """`console` makes the request that the console's buttons make."""
     if way.startswith("shell"):
-        done = run_shell(server, folder, "--format", "csv", *(["--formulas", "keep"] if way == "shell exact" else []),
+        done = run_shell(server, folder, "--format", "csv", *([] if way == "shell exact" else ["--formulas", "escape"]),
                          sql)
         assert done.returncode == 0, done.stderr
         return done.stdout

@@ -1,4 +1,4 @@
-"""What programs written for earlier releases rely on. `./dev released` runs their own tests."""
+"""What programs written for earlier releases rely on."""
 
 import pytest
 
@@ -33,15 +33,10 @@ def test_a_backup_that_cannot_be_a_node_is_refused(tmp_path, flags, why):
     assert result.returncode == 2 and why in result.stderr
 
 
-@pytest.mark.parametrize("flags, leader, follower", [
-    ([], "leader", "follower"),
-    (["--legacy-roles"], "master", "backup"),
-])
-def test_the_former_names_of_roles(make_server, flags, leader, follower):
-    cluster = make_server(*flags).wait_caught_up()
+def test_the_former_name_of_the_preferred_leader(make_server):
+    cluster = make_server().wait_caught_up()
     assert len(cluster["nodes"]) == 3
     for node in cluster["nodes"]:
-        assert node["role"] == (leader if node["id"] == cluster["leader"] else follower)
         assert node["preferred_master"] == node["preferred_leader"] == (node["id"] == "n1")
 
 

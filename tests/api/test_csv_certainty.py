@@ -116,24 +116,6 @@ def test_an_export_makes_a_new_table_with_the_same_values(server, load, tmp_path
     assert names_of(server, "t") == ["@id", "a;b", " c", "d", "e", "f"]
 
 
-@pytest.mark.sqlite_only
-def test_one_variable_gives_the_csv_of_release_0_2(server, tmp_path):
-    def run(*arguments, release="0.2"):
-        return run_shell(server, tmp_path, *arguments, QUORATE_COMPAT=release)
-
-    query = ("--format", "csv", "SELECT '-5 degrees; cold' AS \"a|b\"")
-    assert run(*query).stdout == b"a|b\n-5 degrees; cold\n" and run(*query).stderr == b""
-    assert b"'-5" in run(*query, release="").stdout and b"'-5" in run("--formulas", "escape", *query).stdout
-    assert b"QUORATE_COMPAT must be" in run(*query, release="0.1").stderr
-    (tmp_path / "old.csv").write_text("n;m,price\n1;2,1.50\nn;m,price\n,\n\"'=1\",\"x\"\n")
-    assert run(f".import {tmp_path}/old.csv t").returncode == 0
-    assert server.rows("SELECT * FROM t") == [["1;2", "1.50"], ["n;m", "price"], [None, None], ["'=1", "x"]]
-    server.must_write("DROP TABLE t")
-    (tmp_path / "old.csv").write_text("n,price\n1,1.50\n")
-    assert run(f".import {tmp_path}/old.csv t").returncode == 0
-    assert server.rows("SELECT * FROM t") == [["1", "1.50"]]
-
-
 def test_a_problem_has_its_line_once(server):
     server.must_write("CREATE TABLE t (n INTEGER CHECK (n > 0))")
     for data, media, status, code in (("n\n1\n0\n", "text/csv", 422, "constraint_failed"),

@@ -1,4 +1,4 @@
-"""The cluster's settings in one process: the commands, refusals, the audit log, limits and compatibility."""
+"""The cluster's settings in one process: the commands, refusals, the audit log and limits."""
 
 import json
 import subprocess
@@ -64,7 +64,6 @@ def test_a_flag_overrides_and_the_status_says_so(node: Server) -> None:
     ("backup-keep-ms", "30", "requires a unit"),
     ("key-retention-ms", "3600", "requires a unit"),
     ("io-threads", "4", "a setting of each node"),
-    ("compatibility", "9.9", "a release from 0.1"),
     ("backup-to", "backups", "an absolute path"),
     ("backup-to", "{}/data.db/below", "cannot write to"),
     ("backup-to", "{}/data.db-log/below", "belongs to a database"),
@@ -86,9 +85,8 @@ def test_a_bad_file_is_refused_and_not_kept(node: Server) -> None:
 
 
 def test_the_list_and_unknown_names(node: Server) -> None:
-    assert sum(each["common"] for each in node.get("/v1/settings").json()["settings"]) == 20
+    assert sum(each["common"] for each in node.get("/v1/settings").json()["settings"]) == 19
     assert "Did you mean backup-to?" in assert_problem(node.get("/v1/settings/backup_to"), 404, "not_found")["detail"]
-    assert "always has" in run(node, "config", "unset", "compatibility").stderr
 
 
 @pytest.mark.parametrize("database", ["main", "shop"])
@@ -106,49 +104,3 @@ def test_limits_reach_a_database_that_is_open(node: Server, database: str) -> No
     change(node, "max-result-rows", "1")
     assert write("VALUES (1), (2)").json()["code"] == "result_too_large"
     change(node, "max-result-rows", None)
-
-
-def libsql_outcomes(server: Server, *statements: str) -> list[str]:
-    steps = [{"type": "execute", "stmt": {"sql": sql}} for sql in statements]
-    return [each["type"] for each in server.post("/v2/pipeline", {"requests": steps}).json()["results"]]
-
-
-@pytest.mark.parametrize("release", ["0.1", "0.2", "0.3", "0.4", "0.5"])
-def test_compatibility_gives_that_releases_results(node: Server, release: str) -> None:
-    change(node, "compatibility", release)
-    node.must_write("DROP TABLE IF EXISTS t", "CREATE TABLE t (id INTEGER PRIMARY KEY, doc JSON, up REFERENCES t)")
-    # The schema of a row, which the session checks, has no documents.
-    row = requests.post(node.url + "/v1/tables/t/rows", json={"doc": '{"a":1}'}, timeout=60).json()
-    assert row["doc"] == ({"a": 1} if release in ("0.2", "0.3") else '{"a":1}')
-    assert node.rows("SELECT json_type(doc) FROM t") == [["object" if release <= "0.3" else "text"]]
-
-    (node.folder / "rows.csv").write_text("id,up\n5,1\n,\n")
-    assert run(node, "sql", ".import rows.csv imported").returncode == 0
-    assert node.post_raw("/v1/ingest?table=imported", "id,up\n6,1\n,\n", "text/csv").ok
-    assert node.rows("SELECT count(*) FROM imported") == [[2 if release in ("0.3", "0.5") else 4]]
-    node.must_write("DROP TABLE imported")
-
-    for before in (["PRAGMA foreign_keys = OFF"], ["BEGIN", "PRAGMA foreign_keys = OFF"]):
-        outcomes = libsql_outcomes(node, *before, "INSERT INTO t (up) VALUES (99)", "ROLLBACK")
-        assert outcomes[-2] == ("error" if release <= "0.3" else "ok")
-
-    assert node.put("/v1/history", {"tables": ["t"]}).ok
-    webhook = node.put("/v1/webhooks/hook", {"url": node.url + "/healthz"})
-    assert webhook.ok and ("part_bytes" in webhook.json()) == (release > "0.3")
-    assert node.session.delete(node.url + "/v1/webhooks/hook").ok
-    assert node.get("/v1/cluster").json()["nodes"][0]["role"] == ("master" if release == "0.1" else "leader")
-
-
-def test_a_schema_change_of_0_3_has_the_time_of_other_writes(node: Server) -> None:
-    change(node, "statement-time-ms", "1")
-    slow = "CREATE TABLE slow AS " + ENDLESS.replace("FROM n)", "FROM n LIMIT 200000)")
-    for release, status in (("0.3", 422), ("0.5", 200)):
-        change(node, "compatibility", release)
-        assert node.write(slow, timeout_ms=50_000).status_code == status
-    change(node, "statement-time-ms", None)
-
-
-def test_the_variable_overrides_what_the_bootstrap_records(make_server: Callable[..., Server], tmp_path: Path) -> None:
-    server = make_server("--db", tmp_path / "data.db", environment={"QUORATE_COMPAT": "0.3"})
-    assert server.get("/v1/settings/compatibility").json()["value"] == "1.0"
-    assert server.get("/v1/cluster").json()["settings"]["compatibility"] == "0.3"

@@ -203,12 +203,6 @@ def test_only_a_volumes_admins_report_its_failure(server: Server, owner: Host) -
         assert (health.get("reason") == "application_failing") == (status == 200)
 
 
-def test_a_status_that_cannot_judge_the_applications_fails_if_it_is_asked_to(server: Server, owner: Host) -> None:
-    must(server.put("/v1/users/watcher", {"role": "read"}))
-    login = {"QUORATE_URL": server.url, "QUORATE_TOKEN": token_of(server, "watcher")}
-    assert "may not see" in run("status", "--applications", status=1, **login)
-
-
 @pytest.mark.parametrize("mark", ["0x51766f6c", "0X0051766F6C", "+1366716268", "'01366716268 text'", "1366716268.5"])
 def test_sql_cannot_mark_a_database_as_a_volume(server: Server, mark: str) -> None:
     response = server.post("/v1/transactions", {"statements": [{"sql": f"PRAGMA Application_Id = {mark}"}]})

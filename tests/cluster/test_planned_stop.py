@@ -31,14 +31,10 @@ def test_a_stopping_node_says_so_and_keeps_serving(make_cluster):
     assert leaving.wait_ended() == 0
 
 
-@pytest.mark.parametrize(("release", "flags", "delays"),
-                         [("0.3", [], False), ("0.3", ["--shutdown-delay-ms", "1000"], True), ("0.4", [], True)])
-def test_the_default_delay_follows_the_compatibility(make_cluster, release, flags, delays):
-    node = make_cluster(1, flags).leader()
-    assert node.request("PUT", "/v1/settings/compatibility", {"value": release}).ok
-    assert wait_until(lambda: node.status()["settings"]["compatibility"] == release, PATIENCE_S)
+def test_a_node_keeps_serving_for_a_second_by_default(make_cluster):
+    node = make_cluster(1).leader()
     assert node.terminate() == 0
-    assert ("serving for another 1000 ms" in node.log()) == delays
+    assert "serving for another 1000 ms" in node.log()
 
 
 def test_a_stopping_leader_transfers_leadership_and_no_write_fails(make_cluster):

@@ -7,8 +7,6 @@ from stored import FIXTURES
 from tests.harness.commands import quorate
 from tests.harness.paths import BINARY
 
-VERSIONS = {"2aa78ee": "0.1", "661975b": "0.2", "de06dacc": "0.3", "fde1d31b": "0.4", "9703e153": "0.5",
-            "9742d606": "1.0"}
 
 
 @pytest.mark.parametrize("fixture", FIXTURES)
@@ -29,7 +27,9 @@ def test_everything_is_there_and_the_cluster_continues(unpack, fixture):
     cluster.stop()
     cluster.start()
     cluster.check_all()
-    assert cluster.first().call("GET", "/v1/settings/compatibility")["value"] == VERSIONS[cluster.origin]
+    settings = cluster.first().call("GET", "/v1/settings")["settings"]
+    assert "compatibility" not in [each["name"] for each in settings]
+    assert cluster.first().call("GET", "/v1/cluster")["settings"]["problems"] == []
     cluster.stop()
 
 

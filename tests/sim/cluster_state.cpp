@@ -22,7 +22,8 @@ std::string take_present(std::map<std::string, bool>& names) {
 void World::choose_cluster_state() {
   state_.upgrades = scheduler_.random.chance(800);
   if (!state_.upgrades || !network_.former_release.empty() || scheduler_.random.chance(500)) return;
-  memberships_[0].begin_with_state({{kFirstSetting, "value"}});
+  memberships_[0].begin_with_state();
+  memberships_[0].settings.values = {{kFirstSetting, "value"}};
   logged_members_[0] = memberships_[0];
   state_.settings.insert(kFirstSetting);
 }

@@ -113,9 +113,7 @@ def test_the_guides_are_short():
 
 
 def test_only_the_page_about_upgrading_names_earlier_releases():
-    # Releases are the values of the setting `compatibility`.
-    reference = [page for page in DOCS.glob("reference/*.md") if page.stem != "configuration"]
-    pages = [ROOT / "README.md", *NARRATIVE, *reference]
+    pages = [ROOT / "README.md", *NARRATIVE, *DOCS.glob("reference/*.md")]
     naming = [name(page) for page in pages if re.search(EARLIER_RELEASE, without_blocks(page.read_text()))]
     assert naming == ["docs/operating/upgrading.md"]
 

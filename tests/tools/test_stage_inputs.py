@@ -12,8 +12,6 @@ from tools.stage_inputs import DECLARED, SCRIPTS, inputs_of_stages, read_by_all
 LIST_STAGES = 'source .ci/full_stages.sh; for name in "${!COMMANDS[@]}"; do echo "$name ${COMMANDS[$name]}"; done'
 COMMANDS = {name: words
             for name, *words in map(str.split, run("bash", "-c", LIST_STAGES, cwd=ROOT).stdout.splitlines())}
-# A stage for each of the last releases compares that release's tests with today's.
-RELEASES = {name for name, words in COMMANDS.items() if words[1] == "released"}
 SANITIZED = {"asan-fuse", "tsan-fuse"}
 
 
@@ -32,13 +30,13 @@ def readers(graph):
 
 @pytest.mark.parametrize(("path", "stages"), [
     ("CONTRIBUTING.md", set()),
-    ("docs/guides/undo.md", {"api", "packages", "image", *RELEASES}),
-    ("docs/start/compose.md", {"api", "packages", "image", "machines", *RELEASES}),
-    ("docs/reference/mounts.md", {"api", "packages", "image", "mount", *SANITIZED, *RELEASES}),
+    ("docs/guides/undo.md", {"api", "packages", "image"}),
+    ("docs/start/compose.md", {"api", "packages", "image", "machines"}),
+    ("docs/reference/mounts.md", {"api", "packages", "image", "mount", *SANITIZED}),
     ("CHANGELOG.md", {"packages", "machines", "image", "build-image", "gcc"}),
     ("tests/cluster/test_witness.py", {"cluster", "lint-new"}),
     ("tests/released/test_stored_data.py", {"released", "lint-new"}),
-    ("tests/api/test_csv.py", {"api", "lint-new", *RELEASES})])
+    ("tests/api/test_csv.py", {"api", "lint-new"})])
 def test_only_these_stages_read_a_file(readers, path, stages):
     assert readers(path) == stages | {"tools"}
 

@@ -43,10 +43,6 @@ def test_an_application_that_crashes_at_each_start(cluster, name, host):
     assert as_json.returncode == 1 and "application_failing" in as_json.stderr
     assert status(cluster, "--wait", "60").returncode == 0
 
-    quorate("config", "set", "compatibility", "0.5", "--url", urls_of(cluster))
-    wait_status(cluster, 0, "application_failing")
-    assert status(cluster, "--applications").returncode == 1
-
 
 def test_a_host_that_a_service_manager_starts_again_and_again(cluster, name, host):
     looping = host(command=CRASHER, waits=False)

@@ -121,7 +121,7 @@ int run_db_list(DatabaseFlags& flags) {
   }
   ShellOutput output;
   ResultPrinter printer(output,
-                        {.format = *parse_print_format(flags.format), .escapes_formulas = false},
+                        {.format = *parse_print_format(flags.format)},
                         JsonTree::array({"name", "id", "bytes", "max_bytes", "created_at"}));
   for (const ListedDatabase& each : *databases) {
     const JsonTree limit = each.max_bytes ? JsonTree(*each.max_bytes) : JsonTree();

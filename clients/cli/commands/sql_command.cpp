@@ -14,7 +14,6 @@
 #include "clients/cli/shell/sql_completion.hpp"
 #include "clients/cli/terminal/line_editor.hpp"
 #include "clients/cpp/client_command.hpp"
-#include "clients/cpp/cluster_compatibility.hpp"
 #include "clients/cpp/database_list.hpp"
 #include "core/cluster/database_info.hpp"
 
@@ -24,8 +23,7 @@ namespace {
 struct SqlFlags : ServerFlags {
   std::string sql;
   std::string format = "table";
-  // Empty unless it is given.
-  std::string formulas;
+  std::string formulas = "keep";
   std::string encoding;
 };
 
@@ -96,15 +94,10 @@ Result<std::string> identity_of_data(ApiClient& server, const JsonTree& cluster)
 }
 
 int run_sql(SqlFlags& flags) {
-  const Result<std::optional<Compatibility>> named = compat_release();
-  if (!named) return report_failure(named.error().message);
   // For the width of characters.
   std::setlocale(LC_CTYPE, "C.UTF-8");
   const Result<JsonTree> cluster = flags.server.learn_nodes();
   if (!cluster) return report_failure(cluster.error().message);
-  const Compatibility compat = named->value_or(compatibility_in(*cluster));
-  const bool is_bare = behaviours_of(compat).prints_bare_csv;
-  if (flags.formulas.empty()) flags.formulas = is_bare ? "keep" : "escape";
   const Result<std::string> identity = identity_of_data(flags.server, *cluster);
   if (!identity) return report_failure(identity.error().message);
   const JsonTree& nodes = (*cluster)["nodes"];
@@ -115,9 +108,7 @@ int run_sql(SqlFlags& flags) {
                        .identity = *identity,
                        .encoding = flags.encoding,
                        .print = {.format = *parse_print_format(flags.format),
-                                 .escapes_formulas = flags.formulas == "escape",
-                                 .quotes_least = is_bare},
-                       .compat = compat};
+                                 .escapes_formulas = flags.formulas == "escape"}};
   SqlShell shell(session, is_interactive);
   cancel_on(SIGINT, flags.server.is_cancelled);
   if (is_interactive) return talk(flags.server, shell);
@@ -150,7 +141,7 @@ void add_sql_command(CLI::App& app, std::function<int()>& chosen) {
                   "In CSV, put an apostrophe before text that a spreadsheet would run (escape), or "
                   "keep exact values (keep).")
       ->type_name("WHAT")
-      ->default_str("escape")
+      ->default_str(flags->formulas)
       ->check(CLI::IsMember({"escape", "keep"}));
   command
       .add_option("--encoding", flags->encoding,

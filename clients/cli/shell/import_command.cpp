@@ -35,7 +35,7 @@ Result<ImportRequest> parse_import(const std::vector<std::string>& arguments,
   ImportRequest request{.file = {},
                         .table = {},
                         .encoding = session.encoding,
-                        .options = default_csv_options(session.compat)};
+                        .options = {}};
   request.options.is_for_shell = true;
   // As in the sqlite3 shell, .separator is also that of imports, if a CSV file can have it.
   const std::string separator = session.print.column_separator.value_or("");

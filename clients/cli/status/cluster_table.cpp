@@ -12,7 +12,6 @@
 #include "clients/cli/terminal/terminal.hpp"
 #include "clients/cli/terminal/text_table.hpp"
 #include "clients/cpp/client_command.hpp"
-#include "clients/cpp/cluster_compatibility.hpp"
 #include "clients/cpp/duration_option.hpp"
 #include "common/process/escaped_output.hpp"
 #include "core/util/waiting.hpp"
@@ -28,7 +27,6 @@ constexpr std::chrono::seconds kStatusTime{10};
 struct Flags : ServerFlags {
   bool watches = false;
   bool is_json = false;
-  bool judges_applications = false;
   unsigned wait_s = 0;
 };
 
@@ -187,10 +185,8 @@ Result<JsonTree> wait_for_all_nodes(Flags& flags) {
 }
 
 // Shows the mounts and the volumes. Returns false if a volume that counts is down.
-bool show_clients(Flags& flags, const JsonTree& cluster) {
-  const bool judges =
-      flags.wait_s == 0 &&
-      (flags.judges_applications || behaviours_of(compatibility_in(cluster)).judges_applications);
+bool show_clients(Flags& flags) {
+  const bool judges = flags.wait_s == 0;
   if (flags.is_json && !judges) return true;
   if (!flags.is_json) std::cout << draw_mounts(flags.server, terminal_width()) << std::flush;
   const Result<JsonTree> volumes = list_volumes(flags.server);
@@ -198,17 +194,10 @@ bool show_clients(Flags& flags, const JsonTree& cluster) {
     // The server has no volumes, or does not show them to this user.
     const ErrorCode code = volumes.error().code;
     if (!judges || code == ErrorCode::not_found || code == ErrorCode::not_supported ||
-        (code == ErrorCode::not_permitted && !flags.judges_applications))
+        code == ErrorCode::not_permitted)
       return true;
     report_failure("Cannot list the volumes. " + volumes.error().message);
     return false;
-  }
-  if (flags.judges_applications && volumes->empty()) {
-    if (const auto all = flags.server.send("GET", "/v1/volumes"); !all) {
-      report_failure(
-          "This login may not see any volume. That requires an admin of it or of the cluster.");
-      return false;
-    }
   }
   const bool passes = !judges || are_volumes_serving(*volumes);
   if (flags.is_json && !passes) std::cerr << volume_remarks(*volumes);
@@ -232,7 +221,7 @@ int show_status(Flags& flags) {
       std::cout << draw_cluster(*cluster, terminal_width()) << std::flush;
     // Only a leader knows them.
     const bool do_volumes_pass = cluster && verdict_of(*cluster, "can_commit").value("ok", false) &&
-                                 show_clients(flags, *cluster);
+                                 show_clients(flags);
     if (!flags.watches) {
       const bool is_healthy =
           is_whole && do_volumes_pass &&
@@ -285,9 +274,6 @@ void add_status_command(CLI::App& app, std::function<int()>& chosen) {
       app, "status", "Show the nodes of a cluster, and whether they are healthy", chosen,
       [flags] { return show_status(*flags); }, flags);
   auto* watch = command.add_flag("--watch", flags->watches, "Refresh every second.");
-  auto* applications = command.add_flag(
-      "--applications", flags->judges_applications,
-      "Also fail if a volume is down. That is the default with compatibility 1.0.");
   command
       .add_option("--wait", flags->wait_s,
                   "Wait up to this long, such as 90 or 2m, until every node runs and the cluster "
@@ -296,8 +282,7 @@ void add_status_command(CLI::App& app, std::function<int()>& chosen) {
       ->type_name("SECONDS")
       ->transform(duration_in(DurationUnit::seconds))
       ->check(CLI::Validator(CLI::PositiveNumber).description(""))
-      ->excludes(watch)
-      ->excludes(applications);
+      ->excludes(watch);
   command.add_flag("--json", flags->is_json, "Print what GET /v1/cluster returns.");
 }
 

@@ -7,14 +7,9 @@ namespace quorate {
 
 namespace {
 
-std::string legacy_role(const std::string& role) {
-  if (role == "leader") return "master";
-  return role == "follower" ? "backup" : role;
-}
-
-JsonTree to_json(const NodeStatus& node, bool legacy_roles) {
+JsonTree to_json(const NodeStatus& node) {
   JsonTree json{{"id", node.id},
-                {"role", legacy_roles ? legacy_role(node.role) : node.role},
+                {"role", node.role},
                 {"preferred_leader", node.preferred_leader},
                 {"state", node.state}};
   const auto add_known = [&json](const char* name, const std::string& value) {
@@ -87,11 +82,11 @@ JsonTree to_json(const Verdict& verdict) {
   return {{"ok", false}, {"reason", to_string(verdict.reason)}, {"detail", verdict.detail}};
 }
 
-JsonTree to_json(const Health& health, bool legacy_roles) {
+JsonTree to_json(const Health& health) {
   const ClusterStatus& status = health.cluster;
   JsonTree nodes = JsonTree::array();
   for (const NodeStatus& node : status.nodes) {
-    nodes.push_back(to_json(node, legacy_roles));
+    nodes.push_back(to_json(node));
     const auto verdict = health.safe_to_stop_node.find(node.id);
     if (verdict != health.safe_to_stop_node.end())
       nodes.back()["safe_to_stop"] = to_json(verdict->second);

@@ -7,8 +7,7 @@
 
 namespace quorate {
 
-// With `legacy_roles`, the leader is named "master", and a follower "backup".
-JsonTree to_json(const Health& health, bool legacy_roles);
+JsonTree to_json(const Health& health);
 // Leaves what a client needs to choose a node, and nothing that tells of data, disks or backups.
 Health health_for_tenant(Health health);
 JsonTree to_json(const Verdict& verdict);

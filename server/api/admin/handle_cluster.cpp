@@ -102,10 +102,9 @@ HandlerResult get_cluster(const ClusterServices& services, const HttpRequest& re
   const SettingsStatus settings = services.settings.status(health.cluster);
   co_await judge_backup_settings(judged, settings, health);
   if (request.is_of_tenant) health = health_for_tenant(std::move(health));
-  const Behaviours behaviours = behaviours_of(settings.compatibility);
-  JsonTree json = to_json(health, services.legacy_roles || behaviours.has_legacy_roles);
+  JsonTree json = to_json(health);
   json["settings"] = to_json(
-      request.is_of_tenant ? SettingsStatus{.compatibility = settings.compatibility} : settings);
+      request.is_of_tenant ? SettingsStatus{} : settings);
   co_return HttpResponse{.body = to_text(json)};
 }
 

@@ -1,6 +1,5 @@
 #include "server/api/ingest/ingest_options.hpp"
 
-#include "common/csv/csv_compat.hpp"
 #include "core/text/utf8.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/query/query_json.hpp"
@@ -20,9 +19,7 @@ Result<std::optional<std::size_t>> decode_rows(const JsonPointer& place, JsonVal
   return static_cast<std::size_t>(*rows);
 }
 
-Result<IngestOptions> with_target_options(const HttpRequest& request, IngestOptions options,
-                                          Compatibility release) {
-  if (options.is_csv) options.csv = default_csv_options(behaviours_of(release).csv_uploads);
+Result<IngestOptions> with_target_options(const HttpRequest& request, IngestOptions options) {
   for (const QueryParameter& parameter : request.query) {
     if (auto set = options.csv.set(parameter.name, parameter.value); !set) return fail(set);
   }
@@ -106,7 +103,7 @@ Result<IngestOptions> decode_ingest(const HttpRequest& request, const JsonLimits
       store(expect_flag(field, member.value), options.is_preview, error);
     if (error) return fail(std::move(*error));
   }
-  return with_target_options(request, std::move(options), limits.compatibility);
+  return with_target_options(request, std::move(options));
 }
 
 }  // namespace quorate

@@ -184,7 +184,7 @@ Result<InteractiveRequest> decode_interactive(JsonValue& body, const CoreLimits&
     return malformed(root.at("rollback"),
                      "must be sent with a state, and without statements or a commit.");
   request.is_concurrent =
-      is_concurrent.value_or(request.state.empty() && limits.behaviours().is_concurrent_by_default);
+      is_concurrent.value_or(false);
   if (request.is_concurrent && !request.state.empty())
     return malformed(root.at("concurrent"), "must be sent with the first statements.");
   const bool ends = request.commits || request.rolls_back;

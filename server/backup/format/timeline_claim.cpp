@@ -10,8 +10,6 @@ namespace quorate {
 namespace {
 
 constexpr const char* kClaimFile = "keeper";
-// Stands in the place of an instance. Release 0.4 takes it for that of a former member.
-constexpr const char* kClaimedRelease = "compatibility";
 
 // The lock is the one file that lasts as long as the log. Unlike other times, no program can set
 // that of a file's creation.
@@ -29,8 +27,6 @@ TimelineClaim parse_timeline_claim(const std::string& text) {
   std::istringstream input(text);
   input >> claim.process >> claim.term;
   for (std::string instance, stamp; input >> instance >> stamp;) claim.stamps[instance] = stamp;
-  if (const auto line = claim.stamps.extract(kClaimedRelease))
-    claim.release = parse_compatibility(line.mapped()).value_or(claim.release);
   return claim;
 }
 
@@ -62,22 +58,11 @@ Result<std::optional<TimelineClaim>> read_claim(BackupStore& store, const std::s
   return parse_timeline_claim(*text);
 }
 
-Result<Compatibility> read_timeline_release(BackupStore& store, const BackupCatalog& timeline) {
-  const Result<std::string> text = read_file(store, timeline, kClaimFile);
-  if (text) return parse_timeline_claim(*text).release;
-  if (!is_lost(text.error())) return fail(text);
-  // Since 0.4, a server claims a timeline before it adds to it.
-  const bool is_earlier = text.error().code == ErrorCode::not_found && !timeline.has_databases();
-  return is_earlier ? Compatibility::v0_3 : Compatibility::v0_4;
-}
-
 Result<void> write_claim(BackupStore& store, const std::string& timeline,
                          const TimelineClaim& claim) {
   std::ostringstream text;
   text << claim.process << ' ' << claim.term << '\n';
   for (const auto& [instance, stamp] : claim.stamps) text << instance << ' ' << stamp << '\n';
-  if (claim.release < Compatibility::v0_4)
-    text << kClaimedRelease << ' ' << to_string(claim.release) << '\n';
   return write_file(store, {.cluster_id = timeline}, kClaimFile, text.str());
 }
 

@@ -26,8 +26,6 @@ struct TimelineClaim {
   Term term = 0;
   // Of all members that have kept the timeline.
   FileStamps stamps = {};
-  // The writer's legacy::noted_release().
-  Compatibility release = Compatibility::v0_4;
 
   // Whether one of these nodes has kept the timeline, with the very same files or with any.
   bool has_files(const FileStamps& own) const;
@@ -36,9 +34,6 @@ struct TimelineClaim {
 
 // Returns nullopt if the file is missing or damaged. Error: io_error.
 Result<std::optional<TimelineClaim>> read_claim(BackupStore& store, const std::string& timeline);
-// Returns the release that the timeline's cluster follows unless it has recorded one: 0.4 or
-// earlier. Error: io_error.
-Result<Compatibility> read_timeline_release(BackupStore& store, const BackupCatalog& timeline);
 // Errors: those of BackupStore::put().
 Result<void> write_claim(BackupStore& store, const std::string& timeline,
                          const TimelineClaim& claim);

@@ -11,7 +11,6 @@
 #include "server/backup/restoring/database_rebuilder.hpp"
 #include "server/cluster/database_files.hpp"
 #include "server/cluster/node_databases.hpp"
-#include "server/legacy/release_note.hpp"
 
 namespace quorate {
 namespace {
@@ -130,8 +129,6 @@ Result<RestoredNode> restore_node(BackupStore& store, const BackupCatalog& catal
   BackupReader reader(store, catalog, on_read);
   const Result<BackupPoint> point = find_point(reader, moment);
   if (!point) return with_restore_advice(fail(point), reader.losses(), moment.option);
-  const Result<Compatibility> release = read_timeline_release(store, catalog);
-  if (!release) return fail(release);
   const fs::path folder = node.database + ".restoring-" + to_text(random_number());
   return restore_in(folder, [&](NodeConfig made) -> Result<RestoredNode> {
     made.id = node.id;
@@ -140,9 +137,6 @@ Result<RestoredNode> restore_node(BackupStore& store, const BackupCatalog& catal
             ? restore_cluster(reader, *point, database.empty(), made)
             : export_database(reader, *point, database, made.database);
     if (!restored) return with_restore_advice(restored, reader.losses(), moment.option);
-    if (!restored->cluster_id.empty()) {
-      if (auto noted = legacy::note_restored_release(made, *release); !noted) return fail(noted);
-    }
     const Result<void> moved = move_files(made, node);
     return moved ? restored : fail(moved);
   });

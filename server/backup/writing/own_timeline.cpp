@@ -9,7 +9,6 @@
 #include "core/storage/backed_up.hpp"
 #include "core/util/random_number.hpp"
 #include "core/util/unix_time.hpp"
-#include "server/legacy/release_note.hpp"
 
 namespace quorate {
 namespace {
@@ -177,8 +176,7 @@ Result<void> OwnTimeline::claim(const std::string& name, FileStamps stamps,
   fit_term_ = 0;
   const TimelineClaim own{.process = process_,
                           .term = status.term,
-                          .stamps = std::move(stamps),
-                          .release = legacy::noted_release(config_)};
+                          .stamps = std::move(stamps)};
   if (auto written = write_claim(store_, name, own); !written) return written;
   if (std::exchange(name_, name) != name) has_begun_ = false;
   waiting_since_ms_ = 0;

@@ -82,12 +82,11 @@ JsonTree webhook_json(const Webhook& webhook, const DeliveryState& state, std::u
   return json;
 }
 
-Webhook changed_webhook(Webhook webhook, const WebhookRequest& wanted, std::uint64_t index,
-                        Compatibility release) {
+Webhook changed_webhook(Webhook webhook, const WebhookRequest& wanted, std::uint64_t index) {
   if (webhook.id.empty()) {
     webhook.id = random_id();
     webhook.secret = make_webhook_secret();
-    if (behaviours_of(release).splits_webhook_messages) webhook.part_bytes = kUsualPartBytes;
+    webhook.part_bytes = kUsualPartBytes;
   }
   if (webhook.run.empty() || wanted.after || wanted.skips_to_now) {
     webhook.run = random_id();
@@ -170,7 +169,7 @@ HandlerResult put_webhook(const ServedDatabase& served, const HttpRequest& reque
                    "There are " + std::to_string(kMaxWebhooks) + " webhooks. Delete one first.");
   }
   const Webhook webhook =
-      changed_webhook(before, *wanted, page->through, served.limits.core.compatibility);
+      changed_webhook(before, *wanted, page->through);
   const FeedPosition position = webhook.run == before.run
                                     ? known_state(*served.webhooks, *page, before).progress.position
                                     : webhook.start;

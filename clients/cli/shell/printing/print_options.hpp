@@ -41,9 +41,7 @@ inline bool is_aligned(PrintFormat format) {
 struct PrintOptions {
   PrintFormat format = PrintFormat::table;
   // Whether CSV that goes to a file or a pipe gets an apostrophe before formulas.
-  bool escapes_formulas = true;
-  // Whether CSV has only the quotes that RFC 4180 demands.
-  bool quotes_least = false;
+  bool escapes_formulas = false;
   std::optional<bool> has_headers = {};
   std::optional<std::string> null_text = {};
   // One character, if the format is CSV.

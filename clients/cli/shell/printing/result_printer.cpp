@@ -64,7 +64,6 @@ ResultPrinter::ResultPrinter(ShellOutput& output, const PrintOptions& options,
       csv_(
           {.line_end = options_.row_separator,
            .escapes_formulas = options.escapes_formulas && !output.is_terminal(),
-           .quotes_least = options.quotes_least,
            .separator = options.format == PrintFormat::csv ? separator_of(options).front() : ','}) {
   std::size_t widest = 0;
   for (const JsonTree& column : columns) {

@@ -8,7 +8,6 @@
 #include "clients/cli/shell/printing/result_printer.hpp"
 #include "clients/cli/shell/printing/shell_output.hpp"
 #include "clients/cpp/api_client.hpp"
-#include "common/csv/csv_compat.hpp"
 #include "core/sql/sql_lexer.hpp"
 
 namespace quorate {
@@ -24,8 +23,6 @@ struct ShellSession {
   ShellOutput output = {};
   PrintOptions print = {};
   bool has_timer = false;
-  // The release whose defaults .import has.
-  Compatibility compat = kNewestCompatibility;
   // Set by .exit, which ends all shells.
   std::optional<int> exit_status = {};
   // Asks the user at a terminal, and returns true for yes.

@@ -27,7 +27,10 @@ ClusterMeta main_with_ann(bool is_upgraded) {
   main.applied = {.index = 3, .term = 1};
   main.mode = ConsistencyMode::dual_write;
   main.accounts = encode(adding_user(1, "ann"));
-  if (is_upgraded) main.membership.begin_with_state({{"first", "a\nb"}, {"empty", ""}});
+  if (is_upgraded) {
+    main.membership.begin_with_state();
+    main.membership.settings.values = {{"first", "a\nb"}, {"empty", ""}};
+  }
   return main;
 }
 
