@@ -202,6 +202,10 @@ const Console = () => (isValidDatabase ? html`<${App} />` : html`
   <main><${Note}>No database can have the name in this address.${" "}
     <a href=${addressIn(MAIN, "databases")}>Choose a database</a><//></main>`);
 
+// A page in the back/forward cache would keep its login and its data beyond a later Log out.
+addEventListener("pagehide", ({ persisted }) => persisted && render(null, document.body));
+addEventListener("pageshow", ({ persisted }) => persisted && location.reload());
+
 document.body.replaceChildren();
 render(isBrowserExact ? html`<${Console} />` : html`
   <main><${Note}>This browser is too old for the console. Use Chrome 114, Firefox 135, Safari 18.4 or

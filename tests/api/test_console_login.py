@@ -1,0 +1,52 @@
+"""Logging in to the console and out of it, in a real browser with its back/forward cache."""
+
+import shutil
+
+import pytest
+from test_console import ADMIN, browser, log_in, open_page  # noqa: F401  (fixtures)
+from test_console_databases import create
+
+pytestmark = pytest.mark.skipif(shutil.which("chromium") is None, reason="there is no browser")
+
+# Notes what a page shows at the instant at which it comes back from the cache.
+NOTE_RETURNS = """addEventListener("pageshow", ({ persisted }) => {
+  if (persisted) localStorage.setItem("returns", `[${document.body.innerText}]`);
+})"""
+
+
+@pytest.fixture
+def guarded(make_server):
+    server = make_server()
+    create(server, "shop", "CREATE TABLE item (name TEXT)")
+    assert server.put(f"/v1/users/{ADMIN[0]}", {"role": "admin", "password": ADMIN[1]}).ok
+    server.session.auth = ADMIN
+    return server
+
+
+def go_back_to(page, ending):
+    entries = page.call("Page.getNavigationHistory")["entries"]
+    wanted = next(each["id"] for each in entries if each["url"].endswith(ending))
+    page.call("Page.navigateToHistoryEntry", entryId=wanted)
+
+
+def test_back_after_log_out_shows_the_login_form(guarded, open_page):  # noqa: F811
+    page = open_page(guarded, "databases")
+    log_in(page, *ADMIN)
+    page.evaluate(NOTE_RETURNS)
+    page.press("shop")
+    page.wait("find('Switch database, now shop')")
+    page.press("Log out")
+    page.wait("find('Log in')")
+    go_back_to(page, "/console#/databases")
+    page.wait("location.search === '' && localStorage.getItem('returns')")
+    assert page.evaluate("localStorage.getItem('returns')") == "[]"
+    page.wait("find('Log in') && !find('Log out')")
+
+
+def test_back_without_log_out_keeps_the_session(guarded, open_page):  # noqa: F811
+    page = open_page(guarded, "databases")
+    log_in(page, *ADMIN)
+    page.press("shop")
+    page.wait("find('Switch database, now shop')")
+    go_back_to(page, "/console#/databases")
+    page.wait("find('Switch database, now main') && find('Fork shop')")
