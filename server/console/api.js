@@ -21,12 +21,16 @@ export function setLogin(next) {
   else sessionStorage.removeItem(STORED);
 }
 
-export function passwordLogin(user, password) {
-  const bytes = new TextEncoder().encode(`${user}:${password}`);
-  return { user, authorization: `Basic ${btoa(String.fromCharCode(...bytes))}` };
-}
+// One character for each byte of UTF-8. A browser refuses to send a header with other characters.
+const asBytes = (text) => String.fromCharCode(...new TextEncoder().encode(text));
 
-export const tokenLogin = (token) => ({ user: null, authorization: `Bearer ${token}` });
+// What chats and word processors put around a text: spaces, invisible marks and curly quotes.
+const WRAPPING = /^[\s\p{Cf}\p{Pi}\p{Pf}„‚]+|[\s\p{Cf}\p{Pi}\p{Pf}]+$/gu;
+
+export const passwordLogin = (user, password) =>
+  ({ user, authorization: `Basic ${btoa(asBytes(`${user}:${password}`))}` });
+
+export const tokenLogin = (token) => ({ user: null, authorization: `Bearer ${asBytes(token.replace(WRAPPING, ""))}` });
 
 // Calls `callback(problem)` whenever the server wants a login or no longer accepts this one.
 export function whenRefused(callback) {

@@ -77,7 +77,7 @@ function Login({ reason, onLogin }) {
     event.preventDefault();
     const fields = new FormData(event.target);
     run(async () => {
-      const login = isToken ? tokenLogin(fields.get("token").trim())
+      const login = isToken ? tokenLogin(fields.get("token"))
                             : passwordLogin(fields.get("user"), fields.get("password"));
       await onLogin(login);
     });

@@ -50,3 +50,15 @@ def test_back_without_log_out_keeps_the_session(guarded, open_page):  # noqa: F8
     page.wait("find('Switch database, now shop')")
     go_back_to(page, "/console#/databases")
     page.wait("find('Switch database, now main') && find('Fork shop')")
+
+
+def test_a_token_is_judged_by_the_server_whatever_its_characters(guarded, open_page):  # noqa: F811
+    token = guarded.post("/v1/tokens", {"user": ADMIN[0]}).json()["token"]
+    page = open_page(guarded)
+    page.fill("Token", f"{token[:9]}\u2019{token[9:]}")
+    page.press("Log in")
+    page.wait("document.querySelector('[role=alert]')")
+    assert "unauthenticated" in page.text() and "No connection" not in page.text()
+    page.fill("Token", f" \u201c{token}\u201d\u200b")
+    page.press("Log in")
+    page.wait_text("3 of 3")
