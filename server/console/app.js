@@ -31,11 +31,20 @@ const PAGES = [
   { path: "databases", title: "Databases", page: Databases, needs: (session) => !session.isPostgres, isHidden: true },
 ];
 
+// A typed address may have a percent sign that begins no escape.
+function decoded(name) {
+  try {
+    return decodeURIComponent(name);
+  } catch {
+    return name;
+  }
+}
+
 // The address is #/PAGE/NAME?OPTION=VALUE.
 function readAddress() {
   const [path, options] = location.hash.slice(2).split("?");
   const [page, name] = path.split("/");
-  return { page: page || "overview", name: name && decodeURIComponent(name), options: new URLSearchParams(options) };
+  return { page: page || "overview", name: name && decoded(name), options: new URLSearchParams(options) };
 }
 
 // With --database-domain, the host NAME.DOMAIN serves that database without a prefix, and refuses any other.
