@@ -4,6 +4,7 @@ import { AddColumn, ChangeColumn, Drop, RenameTable } from "./alter_table.js";
 import { readQuery, writeScript } from "./api.js";
 import { addressOf, referencesTo, visibleColumns } from "./schema.js";
 import { readIndexSizes } from "./sizes.js";
+import { folded } from "./sql_tokens.js";
 import { FormDialog, html, Loading, ProblemBox, useLoaded } from "./ui.js";
 import { formatBytes, quoted } from "./values.js";
 
@@ -21,6 +22,12 @@ const POSTGRES_INDEXES = `
          (SELECT string_agg(pg_get_indexdef(c.oid, n, true), ', ' ORDER BY n) FROM generate_series(1, i.indnkeyatts) n),
          EXISTS (SELECT FROM pg_constraint WHERE conindid = c.oid AND conrelid = i.indrelid), pg_get_indexdef(c.oid)
   FROM pg_index i JOIN pg_class c ON c.oid = i.indexrelid WHERE i.indrelid = to_regclass(quote_ident(?)) ORDER BY 1`;
+
+// An index shares its namespace with tables and views.
+const SQLITE_NAMES = "SELECT name FROM sqlite_schema";
+const POSTGRES_NAMES = "SELECT relname FROM pg_class";
+// PostgreSQL cuts a name after 63 bytes. The rest is room for a number.
+const POSTGRES_STEM_BYTES = 58;
 
 const ACTIONS = html`<span class="hidden">Actions</span>`;
 
@@ -76,19 +83,32 @@ export function Columns({ session, table, tables, canWrite, onAltered }) {
         <a href=${addressOf(each.table)}>${each.table} (${each.column})</a>`)}</p>`}`;
 }
 
-/** @param {{table: Table, onClose: () => void, onChanged: () => void}} properties */
-function NewIndex({ table, onClose, onChanged }) {
+/** @type {(wanted: string, taken: [string][], isPostgres: boolean) => string} */
+function freeName(wanted, taken, isPostgres) {
+  const names = new Set(taken.map(([name]) => folded(name)));
+  const stem = isPostgres
+    ? wanted.slice(0, new TextEncoder().encodeInto(wanted, new Uint8Array(POSTGRES_STEM_BYTES)).read) : wanted;
+  let name = stem;
+  for (let number = 2; names.has(folded(name)); number += 1) name = `${stem}_${number}`;
+  return name;
+}
+
+/** @param {{isPostgres: boolean, table: Table, onClose: () => void, onChanged: () => void}} properties */
+function NewIndex({ isPostgres, table, onClose, onChanged }) {
+  const taken = useLoaded((/** @type {AbortSignal} */ signal) =>
+    readQuery({ sql: isPostgres ? POSTGRES_NAMES : SQLITE_NAMES }, signal), []);
   /** @type {[string[], (chosen: string[]) => void]} */
   const [chosen, setChosen] = useState([]);
   const [isUnique, setUnique] = useState(false);
-  const name = `${table.name}_by_${chosen.join("_")}`;
+  const name = freeName(`${table.name}_by_${chosen.join("_")}`, taken.value?.rows ?? [], isPostgres);
   const sql = `CREATE ${isUnique ? "UNIQUE " : ""}INDEX ${quoted(name)}\n` +
     `  ON ${quoted(table.name)} (${chosen.map(quoted).join(", ")})`;
   /** @param {string} column */
   const toggle = (column) =>
     setChosen(chosen.includes(column) ? chosen.filter((each) => each !== column) : [...chosen, column]);
   return html`
-    <${FormDialog} title=${`New index on ${table.name}`} action="Create" isReady=${chosen.length > 0} onClose=${onClose}
+    <${FormDialog} title=${`New index on ${table.name}`} action="Create" onClose=${onClose}
+                   isReady=${chosen.length > 0 && !taken.isLoading}
                    onSubmit=${(/** @type {AbortSignal} */ signal) => writeScript(sql, signal).then(onChanged)}>
       <fieldset class="choice">
         <legend>Columns, in the order that you choose them</legend>
@@ -134,7 +154,9 @@ export function Indexes({ session, table, canWrite }) {
       <//>`}
     ${canWrite && html`
       <div class="actions"><button type="button" onClick=${() => setCreating(true)}>New index…</button></div>`}
-    ${isCreating && html`<${NewIndex} table=${table} onClose=${() => setCreating(false)} onChanged=${reload} />`}
+    ${isCreating && html`
+      <${NewIndex} isPostgres=${session.isPostgres} table=${table} onClose=${() => setCreating(false)}
+                   onChanged=${reload} />`}
     ${dropped && html`
       <${FormDialog} title=${`Drop the index ${dropped}?`} action="Drop" isDangerous onClose=${() => setDropped(null)}
                      onSubmit=${(/** @type {AbortSignal} */ signal) =>

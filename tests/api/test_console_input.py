@@ -14,3 +14,15 @@ def test_an_address_may_have_a_lone_percent_sign(server, open_page):  # noqa: F8
     page.wait("find('Search all settings').value === '100%'")
     page.evaluate("location.hash = '#/tables/50%'")
     page.wait_text("0 rows in all")
+
+
+def test_a_new_index_gets_a_name_that_is_free(server, open_page):  # noqa: F811
+    server.must_write("CREATE TABLE pet (kind TEXT)", "CREATE INDEX pet_by_kind ON pet (kind)",
+                      "CREATE TABLE PET_BY_KIND_2 (x)")
+    page = open_page(server, "tables/pet?view=indexes")
+    page.press("New index")
+    page.wait("find('kind').click() ?? true")
+    page.evaluate("find('Unique').click()")
+    page.press("Create")
+    page.wait("find('Drop pet_by_kind_3')")
+    assert server.rows('SELECT name FROM pragma_index_list(?) WHERE "unique"', ["pet"]) == [["pet_by_kind_3"]]
