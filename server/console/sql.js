@@ -50,6 +50,13 @@ async function runSql(sql, signal) {
   };
 }
 
+// The server counts the lines of what it was sent.
+function withEditorLine(problem, firstLine) {
+  if (problem instanceof Problem)
+    problem.detail = problem.detail.replace(/(?<=^Line |^The dump ends in line )\d+/, (line) => firstLine - 1 + Number(line));
+  return problem;
+}
+
 function Result({ result, number }) {
   const { columns, rows } = result;
   if (!columns) return html`<p>Statement ${number}: ${plural(result.rows_affected, "row")} changed.</p>`;
@@ -92,7 +99,7 @@ export function Sql({ session, address }) {
   const host = useRef(null);
   const [history, setHistory] = useState(readHistory);
   const [outcome, setOutcome] = useState(null);
-  // {sql, statements} while the user is asked.
+  // {chosen, statements} while the user is asked.
   const [warning, setWarning] = useState(null);
   const [saving, setSaving] = useState(null);
   const { run, problem, isBusy, isStopped, stop } = useAction();
@@ -105,12 +112,12 @@ export function Sql({ session, address }) {
     if (schema.value) editor?.setTables(schema.value.tables);
   }, [editor, schema.value]);
 
-  const start = (action, sql = editor.chosenText()) => {
+  const start = (action, { sql, firstLine } = editor.chosen()) => {
     if (sql === "") return editor.focus();
     return run(async (signal) => {
       setOutcome(null);
       const begun = performance.now();
-      const found = await action(sql, signal);
+      const found = await action(sql, signal).catch((error) => { throw withEditorLine(error, firstLine); });
       setOutcome({ ...found, time_ms: Math.round(performance.now() - begun) });
     });
   };
@@ -121,9 +128,9 @@ export function Sql({ session, address }) {
     return found;
   };
   const execute = () => {
-    const sql = editor.chosenText();
-    const statements = editor.findDestructive(sql);
-    if (statements.length > 0) setWarning({ sql, statements });
+    const chosen = editor.chosen();
+    const statements = editor.findDestructive(chosen.sql);
+    if (statements.length > 0) setWarning({ chosen, statements });
     else start(runAndRemember);
   };
   const explain = () => start(async (sql, signal) => ({ plan: await readPlan(sql, session.isPostgres, signal) }));
@@ -139,12 +146,12 @@ export function Sql({ session, address }) {
     <${ProblemBox} problem=${editorProblem} onRetry=${() => location.reload()} />
     ${warning && html`
       <${Warning} isPostgres=${session.isPostgres} statements=${warning.statements} onClose=${() => setWarning(null)}
-                  onRun=${() => { start(runAndRemember, warning.sql); }} />`}
+                  onRun=${() => { start(runAndRemember, warning.chosen); }} />`}
     <div class="actions">
       <button type="button" class="is-main" onClick=${execute} disabled=${isOff}>Run <kbd>Ctrl Enter</kbd></button>
       <button type="button" onClick=${explain} disabled=${isOff}>Show plan</button>
       <button type="button" onClick=${download} disabled=${isOff}>Download CSV</button>
-      <button type="button" onClick=${() => setSaving(editor.chosenText() || null)} disabled=${!editor}>Save…</button>
+      <button type="button" onClick=${() => setSaving(editor.chosen().sql || null)} disabled=${!editor}>Save…</button>
       ${isBusy && html`<button type="button" class="is-dangerous" onClick=${stop}>Stop</button>`}
     </div>
     <${SavedQueries} saving=${saving} onSaveClosed=${() => setSaving(null)} onChoose=${(sql) => editor?.setText(sql)} />

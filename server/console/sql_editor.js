@@ -87,11 +87,13 @@ export class SqlEditor {
     });
   }
 
-  /** Returns what is selected, or else everything. */
-  chosenText() {
+  /** Returns what is selected, or else everything, and the number of the line on which that begins. */
+  chosen() {
     const { state } = this.#view;
-    const { from, to } = state.selection.main;
-    return state.sliceDoc(from, to).trim() || state.sliceDoc().trim();
+    const { main } = state.selection;
+    const { from, to } = state.sliceDoc(main.from, main.to).trim() ? main : { from: 0, to: state.doc.length };
+    const text = state.sliceDoc(from, to).trimStart();
+    return { sql: text.trimEnd(), firstLine: state.doc.lineAt(to - text.length).number };
   }
 
   /** @param {string} text */

@@ -15,8 +15,8 @@ TIMEOUT_S = 60
 FLAGS = ["--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-sync",
          "--disable-background-networking", "--disable-component-update", "--disable-dev-shm-usage", "--remote-debugging-pipe"]
 KEYS = {"Enter": (13, "\r"), "Escape": (27, ""), "Tab": (9, ""), "ArrowRight": (39, ""), "ArrowDown": (40, ""),
-        "a": (65, "a")}
-CONTROL = 2
+        "ArrowLeft": (37, ""), "a": (65, "a")}
+CONTROL, SHIFT = 2, 8
 EDITOR = "document.querySelector('.editor').shadowRoot"
 
 # Finds what a user would call by this name: a field by its label, a button or link by its label or text.
