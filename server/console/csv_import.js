@@ -1,86 +1,44 @@
 // The dialog that imports a CSV file, after it has shown how the server reads it.
 import { useState } from "./preact_hooks.js";
 import { newKey } from "./api.js";
+import { FormatFields, withOwnAdvice } from "./csv_format.js";
 import { importCsv, previewCsv } from "./csv_upload.js";
 import { FormDialog, html, plural, ProblemBox, useLoaded, Value } from "./ui.js";
 
 /**
  * @import { Table } from "./schema.js"
+ * @import { Format, InputChange } from "./csv_format.js"
  * @import { Imported } from "./csv_upload.js"
  * @typedef {{columns: {name: string, header: string, type: string}[], rows: (string | null)[][], row_count: number,
  *            complete: boolean, notes: string[], encoding: string, separator: string, header_line: number}} Preview
- * @typedef {{encoding: string, separator: string, decimal: string, header_line: string, spaces?: string,
- *            empty_rows?: string, repeated_headers?: string, formulas?: string, blobs?: string,
- *            conversions?: string}} Format
- *          Empty: detected.
- * @typedef {{target: HTMLInputElement}} InputChange
  */
 
 const TYPES = ["INTEGER", "REAL", "TEXT", "BLOB"];
-const ENCODINGS = ["UTF-8", "Windows-1252", "Windows-1250", "Windows-1251", "Windows-1253", "Windows-1254",
-                   "Windows-1255", "Windows-1256", "Windows-1257", "ISO-8859-2", "ISO-8859-15", "Macintosh", "KOI8-R",
-                   "Shift_JIS", "EUC-JP", "EUC-KR", "GBK", "Big5", "CP850", "CP852", "CP866", "UTF-16LE", "UTF-16BE"];
-const CHOICES = /** @type {const} */ ([
-  ["encoding", "Encoding", ENCODINGS],
-  ["separator", "Separator", ["comma", "semicolon", "tab", "pipe"]],
-  ["decimal", "Decimal mark", ["point", "comma"]],
-]);
-const RARE_CHOICES = /** @type {const} */ ([
-  ["spaces", "Spaces after separators", ["keep", "skip"]],
-  ["empty_rows", "Empty rows", ["keep", "skip"]],
-  ["repeated_headers", "Repeated headers", ["keep", "skip"]],
-  ["formulas", "Formulas", ["keep", "unescape"]],
-  ["blobs", "BLOBs", ["base64", "hex", "text"]],
-  ["conversions", "Values that their column changes", ["refuse", "accept"]],
-]);
 
 /** @type {(file: File) => string} */
 const tableNameOf = (file) => file.name.replace(/\.\w+$/, "").replace(/[^\p{L}\p{M}\d]+/gu, "_").toLowerCase();
 
-/** @param {{format: Format, preview: Preview | null, onChange: (format: Format) => void}} properties */
-function FormatFields({ format, preview, onChange }) {
-  /** @type {(name: keyof Format) => (event: InputChange) => void} */
-  const set = (name) => ({ target }) => onChange({ ...format, [name]: target.value });
-  const found = /** @type {Record<string, unknown> | null} */ (preview);
-  /** @type {(name: keyof Format) => string} */
-  const detected = (name) => (found?.[name] !== undefined && !format[name] ? `Detected: ${found[name]}` : "Detect");
-  /** @type {(choice: readonly [keyof Format, string, readonly string[]]) => unknown} */
-  const field = ([name, title, values]) => html`
-    <label>${title}
-      <select value=${format[name] ?? ""} onChange=${set(name)}>
-        <option value="">${detected(name)}</option>
-        ${values.map((value) => html`<option value=${value}>${value}</option>`)}
-      </select>
-    </label>`;
-  return html`
-    <div class="columns">
-      ${CHOICES.map(field)}
-      <label>Header line <span class="quiet small">0 for none</span>
-        <input type="number" min="0" placeholder=${detected("header_line")} value=${format.header_line}
-               onInput=${set("header_line")} />
-      </label>
-    </div>
-    <details>
-      <summary>More options</summary>
-      <div class="columns">${RARE_CHOICES.map(field)}</div>
-    </details>`;
+/** @type {(error: {detail?: string}) => never} */
+function rethrowWithOwnAdvice(error) {
+  if (error.detail) error.detail = withOwnAdvice(error.detail);
+  throw error;
 }
 
 /** @param {{notes: string[]}} properties */
-const Notes = ({ notes }) => html`<ul class="notes">${notes.map((note) => html`<li>${note}</li>`)}</ul>`;
+const Notes = ({ notes }) => html`<ul class="notes">${notes.map((note) => html`<li>${withOwnAdvice(note)}</li>`)}</ul>`;
 
 /**
- * Without `onType`, the types are fixed.
- * @param {{preview: Preview, onType?: (position: number, type: string) => void}} properties
+ * Without `onType`, the types are fixed. `types` are those that the user has chosen.
+ * @param {{preview: Preview, types: string[], onType?: (position: number, type: string) => void}} properties
  */
-function PreviewTable({ preview, onType }) {
+function PreviewTable({ preview, types, onType }) {
   const { columns, rows, row_count, complete, notes } = preview;
   return html`
     <div class="scroll grid preview" role="region" aria-label="Preview" tabindex="0">
       <table>
         <thead><tr>${columns.map(({ name, type }, i) => html`
           <th scope="col">${name}${onType ? html`
-            <select aria-label=${`Type of ${name}`} value=${type}
+            <select aria-label=${`Type of ${name}`} value=${types[i] ?? type}
                     onChange=${(/** @type {InputChange} */ { target }) => onType(i, target.value)}>
               ${[...new Set([...TYPES, type])].map((each) => html`<option value=${each}>${each}</option>`)}
             </select>` : html`<small>${type.toLowerCase()}</small>`}
@@ -120,7 +78,8 @@ export function CsvImport({ tables, into = "", onClose, onChanged }) {
   const options = { ...layout, table: existing, types: existing ? "" : types.join(",") };
   const inputs = [file, format, existing, types];
   /** @param {AbortSignal} signal */
-  const load = async (signal) => file && { inputs, preview: await previewCsv({ file, encoding, options }, signal) };
+  const load = async (signal) =>
+    file && { inputs, preview: await previewCsv({ file, encoding, options }, signal).catch(rethrowWithOwnAdvice) };
   const { value, problem } = useLoaded(load, inputs);
   const preview = value?.preview;
   // Only what the preview shows is imported.
@@ -136,7 +95,7 @@ export function CsvImport({ tables, into = "", onClose, onChanged }) {
     const whole = { file, encoding, options: { ...options, table, create: existing ? "" : "true" } };
     try {
       setSending(true);
-      setImported(await importCsv(whole, key, signal));
+      setImported(await importCsv(whole, key, signal).catch(rethrowWithOwnAdvice));
       onChanged(table);
     } catch (error) {
       const failure = /** @type {{rows?: number, detail: string}} */ (error);
@@ -183,8 +142,8 @@ export function CsvImport({ tables, into = "", onClose, onChanged }) {
           <${FormatFields} format=${format} preview=${problem ? null : preview}
                            onChange=${(/** @type {Format} */ next) => change(setFormat, next)} />
           <${ProblemBox} problem=${problem} />
-          ${preview && !problem && html`
-            <${PreviewTable} preview=${preview} onType=${existing ? undefined : setType} />`}`}
+          ${preview && (!problem || types.length > 0) && html`
+            <${PreviewTable} preview=${preview} types=${types} onType=${existing ? undefined : setType} />`}`}
       </fieldset>
       ${isSending && html`<progress aria-label="Upload"></progress>`}
     <//>`;

@@ -40,3 +40,34 @@ def test_an_sql_error_names_the_line_of_the_editor(server, open_page):  # noqa: 
     page.key("Enter", CONTROL)
     page.wait_text("no such column: absent")
     assert "Line 5: " in page.text()
+
+
+@pytest.mark.parametrize(("content", "into", "advice"), [
+    ("name,town\nZoë,Köln\nMüller,Zürich\n".encode("cp1252"), "", "under “Encoding”, such as Windows-1252"),
+    (b"Ada,1\nGrace,2\n", "person", "use “Header line: 0”."),
+    (b"name;age\nAda;1,234\n", "person", "“Decimal mark: point” or “Decimal mark: comma”"),
+    (b"name,age\nAda,1\nname,age\nGrace,2\n", "", "“Header line: 0”"),
+    (b"name,version\nAda,1.10\nGrace,1.2\n", "", "the type TEXT above column 2"),
+], ids=["encoding", "header", "decimal", "repeated", "type"])
+def test_an_import_advises_its_own_controls(server, open_page, tmp_path, content, into, advice):  # noqa: F811
+    server.must_write("CREATE TABLE IF NOT EXISTS person (name TEXT, age REAL)")
+    (tmp_path / "file.csv").write_bytes(content)
+    page = open_page(server, "tables")
+    page.press("Import CSV")
+    page.choose("Into", into)
+    page.choose_file(tmp_path / "file.csv")
+    page.wait("document.querySelector('dialog :is([role=alert], .notes)')")
+    text = page.evaluate("document.querySelector('dialog').innerText")
+    assert advice in text and "=" not in text and "Content-Type" not in text
+
+
+def test_a_type_that_the_import_refuses_can_be_changed_again(server, open_page, tmp_path):  # noqa: F811
+    (tmp_path / "towns.csv").write_text("name;size\nElm;1\n1,234;2\n")
+    page = open_page(server, "tables")
+    page.press("Import CSV")
+    page.choose_file(tmp_path / "towns.csv")
+    page.choose("Type of name", "REAL")
+    page.wait("document.querySelector('dialog [role=alert]')")
+    page.choose("Type of name", "TEXT")
+    page.press("Import")
+    page.wait_text("Imported 2 rows into towns")
