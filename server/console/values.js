@@ -32,7 +32,13 @@ export function toJson(value) {
 export const isNumber = (value) =>
   typeof value === "number" || typeof value === "bigint" || value instanceof Real;
 
-export const isBlob = (value) => typeof value?.base64 === "string";
+// A document in a JSON column may have fields with these names too, so only the exact forms count.
+export function isBlob(value) {
+  if (typeof value?.base64 !== "string" || Object.keys(value).length !== (value.text === true ? 2 : 1)) return false;
+  return value.base64.length % 4 === 0 && !/[^A-Za-z0-9+/=]|=[^=]|===/.test(value.base64);
+}
+
+const isNotFinite = (value) => ["Infinity", "-Infinity", "NaN"].includes(value.real) && Object.keys(value).length === 1;
 
 // Of the bytes that base64 text stands for.
 const byteCount = (base64) => (base64.length / 4) * 3 - (base64.match(/=*$/)[0].length);
@@ -54,7 +60,7 @@ export function valueText(value) {
   if (isBlob(value)) {
     return `${value.text ? "Text that is not UTF-8" : "BLOB"}, ${formatBytes(byteCount(value.base64))}`;
   }
-  if (typeof value === "object") return value.real ?? toJson(value);
+  if (typeof value === "object") return isNotFinite(value) ? value.real : toJson(value);
   return String(value);
 }
 
@@ -88,6 +94,6 @@ export function keyColumns(table) {
 // Null if no path can name the row, because its key holds NULL or an infinity.
 export function rowPath(table, row) {
   const key = keyColumns(table).map((name) => row[name]);
-  if (key.length === 0 || key.some((value) => value == null || value.real)) return null;
+  if (key.length === 0 || key.some((value) => value == null || isNotFinite(value))) return null;
   return `${tablePath(table.name)}/rows/${key.map(keyPart).join(",")}`;
 }
