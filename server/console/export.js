@@ -1,9 +1,13 @@
 // Saves the result of a query as a CSV or JSON file. The server streams it from one snapshot.
+import { useState } from "./preact_hooks.js";
 import { saveAs, saveCsv, send } from "./api.js";
 import { html, ProblemBox, useAction } from "./ui.js";
 import { toJson } from "./values.js";
 
 /** @import { Query } from "./schema.js" */
+
+export const FORMULA_NOTE =
+  "Text that a spreadsheet would run as a formula, such as +49 30 123, gets a leading apostrophe.";
 
 /**
  * Turns NDJSON into an array of its rows, without parsing them. The first line has the columns. The last one says
@@ -46,19 +50,26 @@ async function saveJson(query, name, signal) {
 }
 
 /**
- * Returns the buttons, and the box for their problem. `what` names the rows. `getQuery` may throw a Problem.
- * @type {(name: string, what: string, getQuery: () => Query) => {buttons: unknown, problem: unknown}}
+ * Returns the buttons, and the message about their outcome. `what` names the rows. `getQuery` may throw a Problem.
+ * @type {(name: string, what: string, getQuery: () => Query) => {buttons: unknown, message: unknown}}
  */
 export function useExport(name, what, getQuery) {
   const { run, problem, isBusy, stop } = useAction();
+  const [isEscaped, setEscaped] = useState(false);
+  /** @type {(format: string, save: typeof saveJson) => Promise<void>} */
+  const start = async (format, save) => {
+    const file = `${name}.${format.toLowerCase()}`;
+    setEscaped(await run((/** @type {AbortSignal} */ signal) => save(getQuery(), file, signal)) && save === saveCsv);
+  };
   /** @type {(format: string, save: typeof saveJson) => unknown} */
   const button = (format, save) => html`
-    <button type="button" title=${what} aria-label=${`Export ${format}: ${what}`} onClick=${() =>
-      run((/** @type {AbortSignal} */ signal) => save(getQuery(), `${name}.${format.toLowerCase()}`, signal))}>
+    <button type="button" title=${what} aria-label=${`Export ${format}: ${what}`} onClick=${() => start(format, save)}>
       Export ${format}</button>`;
   return {
     buttons: isBusy ? html`<button type="button" onClick=${stop}>Stop the export</button>`
                     : [button("CSV", saveCsv), button("JSON", saveJson)],
-    problem: html`<${ProblemBox} problem=${problem} />`,
+    message: html`
+      <${ProblemBox} problem=${problem} />
+      ${isEscaped && html`<div class="message" role="status">${FORMULA_NOTE} Export JSON for the exact values.</div>`}`,
   };
 }

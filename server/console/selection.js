@@ -2,7 +2,7 @@
 import { useEffect, useState } from "./preact_hooks.js";
 import { Problem, writeStatements } from "./api.js";
 import { Consequences, useConsequences } from "./consequences.js";
-import { useExport } from "./export.js";
+import { FORMULA_NOTE, useExport } from "./export.js";
 import { selectRows, withKeysOf } from "./row_query.js";
 import { visibleColumns } from "./schema.js";
 import { FormDialog, html, plural, ProblemBox, useAction } from "./ui.js";
@@ -113,7 +113,8 @@ export function Selection({ session, table, rows, order, canWrite, onClear, onCh
         <button type="button" onClick=${onClear}>Clear</button>
       </div>
       <${ProblemBox} problem=${copying.problem} />
-      ${exporting.problem}`}
+      ${isCopied && html`<div class="message" role="status">${FORMULA_NOTE}</div>`}
+      ${exporting.message}`}
     ${deleting && html`
       <${DeleteRows} session=${session} table=${table} rows=${deleting} onDeleted=${onDeleted}
                      onClose=${() => setDeleting(null)} />`}`;

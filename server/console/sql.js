@@ -1,6 +1,7 @@
 // The page that runs SQL.
 import { useEffect, useRef, useState } from "./preact_hooks.js";
 import { get, Problem, readQuery, saveCsv, writeScript } from "./api.js";
+import { FORMULA_NOTE } from "./export.js";
 import { Plan, readPlan } from "./plan.js";
 import { SavedQueries } from "./saved_queries.js";
 import { Warning } from "./sql_warning.js";
@@ -135,7 +136,7 @@ export function Sql({ session, address }) {
   };
   const explain = () => start(async (sql, signal) => ({ plan: await readPlan(sql, session.isPostgres, signal) }));
   const download = () =>
-    start((sql, signal) => saveCsv({ sql }, "result.csv", signal).then(() => ({ note: "Downloaded" })));
+    start((sql, signal) => saveCsv({ sql }, "result.csv", signal).then(() => ({ note: "Downloaded", isCsv: true })));
   const isOff = isBusy || !editor;
 
   return html`
@@ -163,6 +164,7 @@ export function Sql({ session, address }) {
       <${Note}>Stopped. If this was a write, it may have been committed. Run the same text again to find out: it is not
         applied twice.<//>`}
     ${outcome?.note && html`<p class="outcome" role="status">${outcome.note}, in ${outcome.time_ms} ms.</p>`}
+    ${outcome?.isCsv && html`<${Note}>${FORMULA_NOTE}<//>`}
     ${outcome?.plan && html`<${Plan} steps=${outcome.plan} />`}
     ${outcome?.results?.map((result, i) => html`<${Result} result=${result} number=${i + 1} />`)}`;
 }

@@ -168,7 +168,7 @@ function Table({ session, table, tables, options, isReadOnly, onImport, onRedefi
         ${exporting.buttons}
       </div>
     </div>
-    ${exporting.problem}
+    ${exporting.message}
     ${view === "columns" ? html`
         <${Columns} session=${session} table=${table} tables=${tables} onAltered=${onAltered}
                     canWrite=${rights?.canWrite && table.kind === "table"} />`

@@ -8,6 +8,17 @@ from test_console import browser, open_page  # noqa: F401  (fixtures)
 pytestmark = pytest.mark.skipif(shutil.which("chromium") is None, reason="there is no browser")
 
 
+def keep_downloads(page):
+    page.evaluate("globalThis.saved = []; URL.createObjectURL = (blob) => (saved.push(blob), 'data:,'); 0")
+
+
+def download(page, button):
+    """Returns the bytes of the file."""
+    page.press(button)
+    page.wait("saved.length > 0")
+    return bytes(page.evaluate("saved.pop().arrayBuffer().then((bytes) => [...new Uint8Array(bytes)])"))
+
+
 def test_a_document_is_not_taken_for_a_blob_or_a_number(server, open_page):  # noqa: F811
     documents = ['{"real":"estate","price":5}', '{"base64":"aGk=","name":"a"}', '{"real":"estate"}', '{"real":true}',
                  '{"real":"Infinity","a":1}', '{"base64":"no, sir!"}', '{"base64":"aGk=","text":"hi"}']
@@ -20,3 +31,19 @@ def test_a_document_is_not_taken_for_a_blob_or_a_number(server, open_page):  # n
     assert shown == [*documents, "BLOB, 2 bytes", "-Infinity"]
     page.press("Edit row 2")
     page.wait(f"find('body').value === '{documents[1]}' && !find('body').readOnly")
+
+
+def test_a_csv_export_says_that_it_guards_formulas(server, open_page):  # noqa: F811
+    server.must_write("CREATE TABLE phone (number TEXT)", "INSERT INTO phone VALUES ('+49 30 123')")
+    note = "gets a leading apostrophe"
+    page = open_page(server, "tables/phone")
+    page.wait_text("1 row in all")
+    keep_downloads(page)
+    assert b"'+49 30 123" in download(page, "Export CSV")
+    page.wait_text(note)
+    assert b'"+49 30 123"' in download(page, "Export JSON")
+    page.wait(f"!document.body.innerText.includes('{note}')")
+    page.press("SQL")
+    page.type_sql("SELECT * FROM phone")
+    assert b"'+49 30 123" in download(page, "Download CSV")
+    page.wait_text(note)
