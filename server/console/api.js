@@ -173,6 +173,10 @@ export async function saveAs(response, name) {
       code: "cut_off", retryable: true, outcome: "not_applied",
     });
   }
+  saveBlob(blob, name);
+}
+
+export function saveBlob(blob, name) {
   const link = document.createElement("a");
   link.href = URL.createObjectURL(blob);
   link.download = name;

@@ -2,6 +2,7 @@
 import { h } from "./preact.js";
 import { useCallback, useEffect, useId, useLayoutEffect, useRef, useState } from "./preact_hooks.js";
 import htm from "./htm.js";
+import { saveBlob } from "./api.js";
 import { isBlob, isNumber, valueText } from "./values.js";
 
 export const html = htm.bind(h);
@@ -146,11 +147,23 @@ export function FormDialog({
 
 const MAX_CELL_CHARACTERS = 200;
 
+function BlobValue({ value }) {
+  const text = valueText(value);
+  const save = () => {
+    const bytes = Uint8Array.from(atob(value.base64), (character) => character.charCodeAt(0));
+    saveBlob(new Blob([bytes], { type: "application/octet-stream" }), "value.bin");
+  };
+  return html`
+    <span class="is-null">${text}</span>
+    <button type="button" class="download" aria-label=${`Download ${text}`} title="Download" onClick=${save}
+            onDblClick=${(event) => event.stopPropagation()}></button>`;
+}
+
 export function Value({ value }) {
   if (value === null || value === undefined) return html`<span class="is-null">NULL</span>`;
   if (value === "") return html`<span class="is-null">empty text</span>`;
   const text = valueText(value);
-  if (isBlob(value)) return html`<span class="is-null">${text}</span>`;
+  if (isBlob(value)) return html`<${BlobValue} value=${value} />`;
   if (text.length <= MAX_CELL_CHARACTERS) return text;
   return html`
     <details>

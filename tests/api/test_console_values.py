@@ -47,3 +47,16 @@ def test_a_csv_export_says_that_it_guards_formulas(server, open_page):  # noqa: 
     page.type_sql("SELECT * FROM phone")
     assert b"'+49 30 123" in download(page, "Download CSV")
     page.wait_text(note)
+
+
+def test_a_blob_is_downloaded(server, open_page):  # noqa: F811
+    server.must_write("CREATE TABLE photo (id INTEGER PRIMARY KEY, image BLOB)",
+                      f"INSERT INTO photo VALUES (1, x'{bytes(range(256)).hex()}')")
+    page = open_page(server, "tables/photo")
+    page.wait_text("1 row in all")
+    keep_downloads(page)
+    assert download(page, "Download BLOB, 256 bytes") == bytes(range(256))
+    page.press("SQL")
+    page.type_sql("SELECT CAST(x'ff00fe' AS TEXT)")
+    page.press("Run")
+    assert download(page, "Download Text that is not UTF-8") == b"\xff\x00\xfe"
