@@ -14,6 +14,7 @@ import { Overview } from "./overview.js";
 import { Settings } from "./settings.js";
 import { clearHistory, Sql } from "./sql.js";
 import { Tables } from "./tables.js";
+import { followAddress } from "./unsaved_work.js";
 import { Webhooks } from "./webhooks.js";
 
 const PAGES = [
@@ -183,7 +184,7 @@ function App() {
   };
   useEffect(() => {
     whenRefused((reason) => setRefusal({ reason: currentLogin() && reason }));
-    addEventListener("hashchange", () => setAddress(readAddress()));
+    followAddress(() => setAddress(readAddress()));
     begin();
   }, []);
   useEffect(() => {

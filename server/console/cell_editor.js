@@ -6,7 +6,8 @@ import { FieldInput } from "./fields.js";
 import { isRowConflict } from "./owner.js";
 import { readRowIfThere } from "./row_editor.js";
 import { RowPicker } from "./row_picker.js";
-import { html, useAction } from "./ui.js";
+import { html, reveal, useAction } from "./ui.js";
+import { useUnsavedWork } from "./unsaved_work.js";
 import { isSame, valueText } from "./values.js";
 
 /**
@@ -23,7 +24,7 @@ function conflict(seen, now) {
     .map((name) => `${name} is now ${valueText(now[name]).slice(0, MAX_QUOTED_CHARACTERS)}. `);
   return new Problem({
     title: "Somebody else has changed this row",
-    detail: `${changes.join("")}Press Enter to save your value anyway, or Escape to keep theirs.`,
+    detail: `${changes.join("")}Press Enter to save your value anyway, or choose ✕ to keep theirs.`,
   });
 }
 
@@ -48,6 +49,12 @@ export function CellEditor({ path, row, column, isPostgres, onClose, onLeave, on
     return () => onProblem(null);
   }, []);
   useLayoutEffect(() => onProblem(problem), [problem]);
+  const [isWarned, setWarned] = useState(false);
+  const warn = () => {
+    setWarned(true);
+    form.current.elements[0].focus();
+  };
+  useUnsavedWork(form, field !== first, warn);
 
   /** @type {(value: unknown, signal: AbortSignal) => Promise<void>} */
   const change = async (value, signal) => {
@@ -96,7 +103,8 @@ export function CellEditor({ path, row, column, isPostgres, onClose, onLeave, on
     event.stopPropagation();
     if (event.isComposing) return;
     if (event.key === "Escape") {
-      cancel();
+      if (field === first) cancel();
+      else warn();
     } else if (event.key === "Enter" && !event.shiftKey && !(event.target instanceof HTMLButtonElement)) {
       event.preventDefault();
       form.current.requestSubmit();
@@ -115,6 +123,7 @@ export function CellEditor({ path, row, column, isPostgres, onClose, onLeave, on
       ${!column.not_null && html`
         <button type="button" aria-label="Set to NULL" onClick=${() => save({ kind: "null", text: "" })}>NULL</button>`}
       <button class="is-main" aria-label="Save" title="Save (Enter)">✓</button>
-      <button type="button" aria-label="Cancel" title="Cancel (Escape)" onClick=${cancel}>✕</button>
+      <button type="button" aria-label="Cancel" title="Cancel" onClick=${cancel}>✕</button>
+      ${isWarned && html`<p class="unsaved" role="status" ref=${reveal}>Not saved yet. Choose ✓ or ✕.</p>`}
     </form>`;
 }

@@ -86,7 +86,9 @@ function Comparison({ table, before, mine, theirs }) {
 
 function conflictProblem(theirs, isDeletion) {
   if (!theirs)
-    return new Problem({ title: "Somebody else has deleted this row", detail: "Nothing of yours was saved." });
+    return new Problem({
+      title: "Somebody else has deleted this row", detail: "Nothing of yours was saved. You can still copy your values.",
+    });
   return new Problem({
     title: "Somebody else has changed this row",
     detail: isDeletion ? "It is not deleted yet. Compare, and delete it if you still want to."
@@ -151,17 +153,18 @@ function ExistingRow({ session, table, tables, path, label, read, hasVersions, o
 
   if (isDeleting) return html`
     <${DeleteRow} session=${session} table=${table} label=${label} row=${conflict?.theirs?.row ?? row} isGone=${isGone}
-                  onDelete=${(signal) => change("DELETE", {}, { signal })} onClose=${onClose}>
+                  onDelete=${(signal) => change("DELETE", {}, { signal }).then(onClose)}
+                  onClose=${fields === first ? onClose : () => setDeleting(false)}>
       ${comparison}
     <//>`;
   const others = conflict
     ? conflict.theirs && html`<button type="button" onClick=${() => onTakeTheirs(conflict.theirs)}>Take theirs</button>`
     : html`<button type="button" class="is-dangerous" onClick=${() => setDeleting(true)}>Delete…</button>`;
   return html`
-    <${FormDialog} title=${`Row ${label} of ${table.name}`} size="wide" others=${others}
+    <${FormDialog} title=${`Row ${label} of ${table.name}`} size="wide" others=${others} isChanged=${fields !== first}
                    action=${isGone ? null : conflict ? "Save mine" : "Save"} onSubmit=${save} onClose=${onClose}>
+      <${Fields} columns=${columns} fields=${fields} isPostgres=${session.isPostgres} onChange=${setFields} />
       ${conflict ? comparison : html`
-        <${Fields} columns=${columns} fields=${fields} isPostgres=${session.isPostgres} onChange=${setFields} />
         <${Related} table=${table} tables=${tables} row=${row} onClose=${onClose} />
         ${hasVersions && html`<${RowVersions} path=${path} />`}`}
     <//>`;

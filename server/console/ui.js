@@ -3,6 +3,7 @@ import { h } from "./preact.js";
 import { useCallback, useEffect, useId, useLayoutEffect, useRef, useState } from "./preact_hooks.js";
 import htm from "./htm.js";
 import { saveBlob } from "./api.js";
+import { useUnsavedWork } from "./unsaved_work.js";
 import { isBlob, isNumber, valueText } from "./values.js";
 
 export const html = htm.bind(h);
@@ -90,16 +91,24 @@ export function CopyButton({ text }) {
 
 // --- dialogs ---
 
+// As a `ref`, it scrolls to a message when that appears.
+export const reveal = (element) => element?.scrollIntoView({ block: "nearest" });
+
 // A form in a dialog. `onSubmit(signal, fields)` does the work, with the fields as FormData. If it throws a problem,
 // the dialog shows it and stays open. `phrase`, if given, has to be typed first. `others` are further buttons. Without
-// an `action`, the dialog can only be closed. `size` is "wide" or "large".
+// an `action`, the dialog can only be closed. `size` is "wide" or "large". Once the user has changed a field, only Cancel
+// discards the form. `isChanged` replaces the dialog's own notion of that.
 export function FormDialog({
-  title, action, isDangerous, isReady = true, staysOpen, size, phrase, others, onSubmit, onClose, children,
+  title, action, isDangerous, isReady = true, isChanged, staysOpen, size, phrase, others, onSubmit, onClose, children,
 }) {
   const dialog = useRef(null);
   const id = useId();
   const { run, problem, isBusy, isStopped, stop } = useAction();
   const [typed, setTyped] = useState("");
+  const [isTouched, setTouched] = useState(false);
+  const [isWarned, setWarned] = useState(false);
+  const isUnsaved = (isChanged ?? (isTouched && Boolean(action))) && !isBusy;
+  useUnsavedWork(dialog, isUnsaved, () => setWarned(true));
   useLayoutEffect(() => {
     const element = dialog.current;
     // The browser keeps the focus inside, closes it with Escape, and gives the focus back at the end.
@@ -109,6 +118,7 @@ export function FormDialog({
   const submit = async (event) => {
     event.preventDefault();
     const fields = new FormData(event.target);
+    setWarned(false);
     if (await run((signal) => onSubmit(signal, fields)) && !staysOpen) onClose();
   };
   // A change that is under way is stopped first, and the user told what that means.
@@ -118,19 +128,33 @@ export function FormDialog({
     event.preventDefault();
     return stop();
   };
+  // The key itself is caught, because a browser lets a page refuse the event `cancel` only once in a row.
+  useLayoutEffect(() => {
+    const keep = (event) => {
+      if (event.key !== "Escape" || dialog.current.querySelector("dialog[open]")) return;
+      event.preventDefault();
+      setWarned(true);
+    };
+    if (isUnsaved) addEventListener("keydown", keep);
+    return () => removeEventListener("keydown", keep);
+  }, [isUnsaved]);
+  const touch = ({ target }) => target.matches(".phrase, .picker *") || setTouched(true);
   return html`
     <dialog ref=${dialog} class=${size ? `is-${size}` : ""} aria-labelledby=${id} onCancel=${cancel}
             onClose=${() => dialog.current && onClose()}>
-      <form onSubmit=${submit}>
+      <form onSubmit=${submit} onInput=${touch}>
         <h2 id=${id}>${title}</h2>
         ${children}
         ${phrase && html`
           <label>Type <code>${phrase}</code> to confirm
-            <input value=${typed} autocomplete="off" spellcheck=${false}
+            <input class="phrase" value=${typed} autocomplete="off" spellcheck=${false}
                    onInput=${(event) => setTyped(event.target.value)} />
           </label>`}
-        <${ProblemBox} problem=${problem} />
+        ${problem && html`<div ref=${reveal}><${ProblemBox} problem=${problem} /></div>`}
         ${isStopped && html`<${Note}>Stopped. The change may have been made nevertheless.<//>`}
+        ${isWarned && isUnsaved && html`
+          <div class="message is-warning" role="status" ref=${reveal}>
+            Your changes are not saved. To discard them, choose ${action ? "Cancel" : "Close"}.</div>`}
         <footer>
           ${others}
           <button type="button" class="cancel" onClick=${cancel}>${action ? "Cancel" : "Close"}</button>

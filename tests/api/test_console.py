@@ -68,7 +68,7 @@ def test_browsing_and_editing_rows(server, open_page, account):
     page.wait_text("Page 1, 1 row")
     page.press("Edit row 1")
     page.fill("owner", "no")
-    page.key("Escape")
+    page.press("Cancel")
     page.wait("!document.querySelector('dialog') && document.activeElement === find('Edit row 1')")
     page.press("Edit row 1")
     page.fill("owner", "Grace")

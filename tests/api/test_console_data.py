@@ -52,7 +52,7 @@ def test_cells_are_edited_with_the_mouse_and_the_keyboard(server, shop):
     for key in ("ArrowDown", "ArrowRight", "Enter"):
         page.key(key)
     page.fill("New value of home town", "dropped")
-    page.key("Escape")
+    page.press("Cancel")
     page.wait(NO_EDITOR)
     assert server.rows("SELECT * FROM customer ORDER BY id") == [[1, "Ada L.", "Ash, Upper"], [2, "Grace", "Elm"]]
     page.key("Enter")
