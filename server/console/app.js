@@ -12,7 +12,8 @@ import { Databases } from "./databases.js";
 import { History } from "./history.js";
 import { Overview } from "./overview.js";
 import { Settings } from "./settings.js";
-import { clearHistory, Sql } from "./sql.js";
+import { Sql } from "./sql.js";
+import { forgetSqlTexts } from "./sql_texts.js";
 import { Tables } from "./tables.js";
 import { followAddress } from "./unsaved_work.js";
 import { Webhooks } from "./webhooks.js";
@@ -178,7 +179,7 @@ function App() {
   };
   const logOut = () => {
     setLogin(null);
-    clearHistory();
+    forgetSqlTexts();
     location.hash = "";
     location.reload();
   };

@@ -1,30 +1,14 @@
 // The page that runs SQL.
-import { useEffect, useRef, useState } from "./preact_hooks.js";
+import { useEffect, useLayoutEffect, useRef, useState } from "./preact_hooks.js";
 import { get, Problem, readQuery, saveCsv, writeScript } from "./api.js";
 import { FORMULA_NOTE } from "./export.js";
 import { Plan, readPlan } from "./plan.js";
 import { SavedQueries } from "./saved_queries.js";
+import { clearHistory, keepDraft, readDraft, readHistory, remember } from "./sql_texts.js";
 import { Warning } from "./sql_warning.js";
 import { html, Loading, Note, plural, ProblemBox, ResultTable, useAction, useLoaded } from "./ui.js";
 
 const MAX_ROWS = 1_000;
-const MAX_HISTORY = 50;
-const HISTORY = "quorate-sql-history";
-
-const readHistory = () => JSON.parse(localStorage.getItem(HISTORY) ?? "[]");
-
-export const clearHistory = () => localStorage.removeItem(HISTORY);
-
-function remember(sql) {
-  const history = [sql, ...readHistory().filter((former) => former !== sql)].slice(0, MAX_HISTORY);
-  try {
-    localStorage.setItem(HISTORY, JSON.stringify(history));
-  } catch {
-    // It is full of long statements.
-    clearHistory();
-  }
-  return history;
-}
 
 // Only these can be a query. The database says so if one of them writes, or if there are several.
 const mayOnlyRead = (sql) =>
@@ -105,9 +89,20 @@ export function Sql({ session, address }) {
   const [saving, setSaving] = useState(null);
   const { run, problem, isBusy, isStopped, stop } = useAction();
   const { editor, problem: editorProblem } = useEditor(host, {
-    text: address.options.get("sql") ?? history[0] ?? "SELECT 1 + 1 AS two",
-    label: "Statements", isPostgres: session.isPostgres, onRun: () => execute(),
+    text: readDraft()?.sql ?? history[0] ?? "SELECT 1 + 1 AS two",
+    label: "Statements", isPostgres: session.isPostgres, onRun: () => execute(), onChange: keepDraft,
   });
+  const choose = (sql) => {
+    editor?.setText(sql);
+    setHistory(readHistory());
+  };
+  // The address gives its text only once, so that a reload keeps what the user has made of it.
+  const given = address.options.get("sql");
+  useLayoutEffect(() => {
+    if (!editor || given === null) return;
+    choose(given);
+    location.replace("#/sql");
+  }, [editor, given]);
   const schema = useLoaded((signal) => get("/v1/tables", signal), []);
   useEffect(() => {
     if (schema.value) editor?.setTables(schema.value.tables);
@@ -155,9 +150,8 @@ export function Sql({ session, address }) {
       <button type="button" onClick=${() => setSaving(editor.chosen().sql || null)} disabled=${!editor}>Save…</button>
       ${isBusy && html`<button type="button" class="is-dangerous" onClick=${stop}>Stop</button>`}
     </div>
-    <${SavedQueries} saving=${saving} onSaveClosed=${() => setSaving(null)} onChoose=${(sql) => editor?.setText(sql)} />
-    <${History} history=${history} onClear=${() => { clearHistory(); setHistory([]); }}
-                onChoose=${(sql) => editor?.setText(sql)} />
+    <${SavedQueries} saving=${saving} onSaveClosed=${() => setSaving(null)} onChoose=${choose} />
+    <${History} history=${history} onClear=${() => { clearHistory(); setHistory([]); }} onChoose=${choose} />
     <${ProblemBox} problem=${problem} />
     ${isBusy && html`<p role="status">Running…</p>`}
     ${isStopped && html`

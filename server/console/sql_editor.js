@@ -54,6 +54,8 @@ const TYPING_OVER = EditorView.domEventHandlers({
   },
 });
 
+const SET_TEXT = "set";
+
 export class SqlEditor {
   #view;
   #isPostgres;
@@ -61,9 +63,10 @@ export class SqlEditor {
 
   /**
    * @param {HTMLElement} host
-   * @param {{text: string, label: string, isPostgres: boolean, onRun: () => void}} options
+   * @param {{text: string, label: string, isPostgres: boolean, onRun: () => void,
+   *          onChange: (draft: import("./sql_texts.js").Draft) => void}} options
    */
-  constructor(host, { text, label, isPostgres, onRun }) {
+  constructor(host, { text, label, isPostgres, onRun, onChange }) {
     this.#isPostgres = isPostgres;
     const run = () => {
       closeCompletion(this.#view);
@@ -71,6 +74,9 @@ export class SqlEditor {
       return true;
     };
     const keys = [{ key: "Mod-Enter", run }, { key: "Ctrl-Enter", run }, { key: "Tab", run: acceptCompletion }];
+    /** @param {any} update */
+    const report = ({ docChanged, state, transactions }) =>
+      docChanged && onChange({ sql: state.sliceDoc(), isTyped: !transactions[0].isUserEvent(SET_TEXT) });
     // In a shadow root, CodeMirror needs no <style> element, which the content security policy forbids.
     const root = host.attachShadow({ mode: "open" });
     this.#view = new EditorView({
@@ -82,7 +88,7 @@ export class SqlEditor {
         this.#language.of(sqlLanguage(isPostgres, [])),
         autocompletion({ icons: false, defaultKeymap: false }), bracketMatching(), closeBrackets(), history(), lineNumbers(),
         highlightSpecialChars(), syntaxHighlighting(COLOURS), THEME, TYPING_OVER, EditorView.lineWrapping,
-        EditorView.contentAttributes.of({ "aria-label": label }),
+        EditorView.contentAttributes.of({ "aria-label": label }), EditorView.updateListener.of(report),
       ],
     });
   }
@@ -98,7 +104,7 @@ export class SqlEditor {
 
   /** @param {string} text */
   setText(text) {
-    this.#view.dispatch({ changes: { from: 0, to: this.#view.state.doc.length, insert: text } });
+    this.#view.dispatch({ changes: { from: 0, to: this.#view.state.doc.length, insert: text }, userEvent: SET_TEXT });
     this.focus();
   }
 

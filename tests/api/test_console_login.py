@@ -62,3 +62,13 @@ def test_a_token_is_judged_by_the_server_whatever_its_characters(guarded, open_p
     page.fill("Token", f" \u201c{token}\u201d\u200b")
     page.press("Log in")
     page.wait_text("3 of 3")
+
+
+def test_log_out_forgets_typed_sql(guarded, open_page):  # noqa: F811
+    page = open_page(guarded, "sql")
+    log_in(page, *ADMIN)
+    page.type_sql("SELECT 'secret'")
+    is_stored = "JSON.stringify([sessionStorage, localStorage]).includes('secret')"
+    page.wait(is_stored)
+    page.press("Log out")
+    page.wait(f"find('Log in') && !{is_stored}")

@@ -4,6 +4,7 @@ import json
 import shutil
 
 import pytest
+from browser import EDITOR
 from test_console import browser, open_page  # noqa: F401  (fixtures)
 from test_console_data import NO_DIALOG, NO_EDITOR, cell
 
@@ -88,3 +89,31 @@ def test_a_conflict_leaves_the_fields(server, page, sql, verb):
     page.press("Save")
     page.wait_text(f"Somebody else has {verb} this row")
     assert_field(page, "body", "mine")
+
+
+def wait_sql(page, sql):
+    page.wait(f"{EDITOR}.querySelector('.cm-content').textContent === {json.dumps(sql)}")
+
+
+def test_typed_sql_outlasts_other_pages_a_reload_and_other_texts(page):
+    page.press("SQL")
+    page.type_sql("SELECT 'run'")
+    page.press("Run")
+    page.wait_text("1 row")
+    page.type_sql("SELECT 'typed'")
+    page.press("Tables")
+    page.wait_text("Choose a table")
+    page.press("SQL")
+    wait_sql(page, "SELECT 'typed'")
+    page.evaluate("globalThis.isFormer = true; location.reload()")
+    page.wait("!globalThis.isFormer")
+    wait_sql(page, "SELECT 'typed'")
+    page.evaluate("document.querySelector('.history').open = true")
+    page.press("SELECT 'run'")
+    wait_sql(page, "SELECT 'run'")
+    page.press("SELECT 'typed'")
+    wait_sql(page, "SELECT 'typed'")
+    page.type_sql("SELECT 'more'")
+    page.evaluate("location.hash = '#/sql?sql=SELECT+7'")
+    wait_sql(page, "SELECT 7")
+    page.wait("find(`SELECT 'more'`)")
