@@ -4088,6 +4088,113 @@ paths:
         default:
           $ref: '#/components/responses/HttpError'
 
+  /v1/volume/files:
+    get:
+      tags: [Pages]
+      operationId: getVolumeDirectory
+      x-permission: database_admin
+      summary: List a directory of this volume
+      description: The same as `GET /v1/volumes/{name}/files`, for an admin of the volume.
+      parameters:
+        - name: path
+          in: query
+          description: The directory, such as `data/uploads`. Links are not followed. Without it, the top directory.
+          schema:
+            type: string
+        - name: after
+          in: query
+          description: Only files whose names come after this one. Pass the `next` of the previous page.
+          schema:
+            type: string
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The files.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/VolumeFiles'
+              example:
+                files:
+                  - {name: compose.yaml, type: file, bytes: 412, modified_at: '2026-05-01T12:30:00Z'}
+                next: null
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/NotAVolume'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/HttpError'
+
+  /v1/volume/file:
+    get:
+      tags: [Pages]
+      operationId: getVolumeFile
+      x-permission: database_admin
+      summary: Download a file of this volume
+      description: |
+        Streams a regular file as the cluster has it. If the file changes meanwhile, the body ends without its last chunk.
+        A SQLite database lacks the commits that are in its WAL; `quorate volume export` copies both from one instant.
+      parameters:
+        - name: path
+          in: query
+          required: true
+          description: The file, such as `uploads/logo.png`, escaped as in a listing. Links are not followed.
+          schema:
+            type: string
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The file.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/octet-stream:
+              schema:
+                type: string
+                format: binary
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/NotAVolume'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/HttpError'
+
   /v1/volumes:
     get:
       tags: [Mounts]

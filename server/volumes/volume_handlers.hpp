@@ -9,6 +9,8 @@ HandlerResult post_volume_query(const ServedDatabase& served, const HttpRequest&
 HandlerResult post_volume(const ServedDatabase& served, const HttpRequest& request);
 
 HandlerResult get_volume(const ServedDatabase& served, const HttpRequest& request);
+HandlerResult get_volume_directory(const ServedDatabase& served, const HttpRequest& request);
+HandlerResult get_volume_file(const ServedDatabase& served, const HttpRequest& request);
 HandlerResult get_volumes(const ClusterServices& services, const HttpRequest& request);
 HandlerResult get_volume_files(const ClusterServices& services, const HttpRequest& request);
 HandlerResult post_volume_move(const ClusterServices& services, const HttpRequest& request);
