@@ -1,7 +1,7 @@
-// The frame of the console: logging in, finding out what the user may do, and the page that the address names.
+// The frame of the console: logging in, and the page that the address names.
 import { render } from "./preact.js";
 import { useEffect, useState } from "./preact_hooks.js";
-import { currentLogin, get, passwordLogin, Problem, send, setLogin, tokenLogin, whenRefused } from "./api.js";
+import { currentLogin, passwordLogin, setLogin, tokenLogin, whenRefused } from "./api.js";
 import { html, Loading, Note, ProblemBox, useAction } from "./ui.js";
 import { isBrowserExact } from "./values.js";
 import { Accounts } from "./accounts.js";
@@ -11,6 +11,7 @@ import { addressIn, database, isValidDatabase, MAIN } from "./chosen_database.js
 import { Databases } from "./databases.js";
 import { History } from "./history.js";
 import { Overview } from "./overview.js";
+import { readSession } from "./session.js";
 import { Settings } from "./settings.js";
 import { Sql } from "./sql.js";
 import { forgetSqlTexts } from "./sql_texts.js";
@@ -46,39 +47,15 @@ function decoded(name) {
 function readAddress() {
   const [path, options] = location.hash.slice(2).split("?");
   const [page, name] = path.split("/");
-  return { page: page || "overview", name: name && decoded(name), options: new URLSearchParams(options) };
+  return { page, name: name && decoded(name), options: new URLSearchParams(options) };
 }
 
-// With --database-domain, the host NAME.DOMAIN serves that database without a prefix, and refuses any other.
-async function followHost() {
-  const label = /^([\w-]+)\..*[a-z]/.exec(location.hostname)?.[1];
-  if (database !== MAIN || !label) return;
-  const isRefused = (name) => send("GET", `/db/${name}/v2`).then(() => false, (problem) => problem.status === 400);
-  if (!await isRefused(MAIN) || await isRefused(label)) return;
-  location.replace(addressIn(label, location.hash.slice(2)));
-  // Nothing may be shown as main until the page has gone.
-  await new Promise(() => {});
-}
-
-// What the user may do. No request tells it, but only an admin may list the users.
-async function readSession() {
-  await followHost();
-  const cluster = await get("/v1/cluster");
-  const isPostgres = cluster.nodes.some((node) => node.engine === "postgres");
-  let users = [];
-  let isAdmin = true;
-  try {
-    users = (await get("/v1/users")).users;
-  } catch (problem) {
-    if (!(problem instanceof Problem) || problem.code === "unauthenticated") throw problem;
-    isAdmin = problem.code !== "not_permitted";
-  }
-  // An admin of main is one of the cluster. Only an admin of the database may look at its VACUUM.
-  const isDatabaseAdmin = isAdmin || (database !== MAIN && await get("/v1/vacuum").then(() => true, () => false));
-  const hasUsers = !isAdmin || users.length > 0;
-  const isApplication = isAdmin && database !== MAIN &&
-    await get(`/v1/databases/${database}`).then((found) => found.is_volume === true, () => false);
-  return { cluster, isPostgres, isAdmin, isDatabaseAdmin, isApplication, hasUsers, login: currentLogin() };
+// The page that is shown for an address. A volume's tables are no use to its user.
+function pageFor(wanted, { hasDatabase, isApplication }) {
+  const path = wanted || (database === MAIN && hasDatabase ? "overview" : "tables");
+  const isOfRows = PAGES.find((page) => page.path === path)?.isOfRows;
+  if (!hasDatabase && (isOfRows || path === "backup")) return "databases";
+  return isApplication && isOfRows ? "application" : path;
 }
 
 function Login({ reason, onLogin }) {
@@ -127,16 +104,16 @@ function Login({ reason, onLogin }) {
 
 function Header({ session, current, onLogout }) {
   const { login } = session;
-  // A volume's tables are no use to its user.
-  const listed = PAGES.filter(({ needs, isHidden, isOfRows }) =>
-    !isHidden && !(isOfRows && session.isApplication) && (!needs || needs(session)));
+  const listed = PAGES.filter(({ path, needs, isHidden }) =>
+    !isHidden && pageFor(path, session) === path && (!needs || needs(session)));
+  const chosen = session.hasDatabase ? database : "none";
   return html`
     <header class="top">
       <a class="brand" href="#/overview">Quorate</a>
       ${!session.isPostgres && html`
-        <a class="button switcher" href="#/databases" aria-label=${`Switch database, now ${database}`}
-           title=${`Database ${database}`} aria-current=${current === "databases" ? "page" : undefined}>
-          <span>${database}</span>
+        <a class="button switcher" href="#/databases" aria-label=${`Switch database, now ${chosen}`}
+           title=${`Database ${chosen}`} aria-current=${current === "databases" ? "page" : undefined}>
+          <span>${chosen}</span>
         </a>`}
       <nav aria-label="Pages">
         ${listed.map(({ path, title }) => html`
@@ -188,21 +165,22 @@ function App() {
     followAddress(() => setAddress(readAddress()));
     begin();
   }, []);
+  const current = pageFor(address.page, session ?? { hasDatabase: true });
   useEffect(() => {
-    const title = PAGES.find(({ path }) => path === address.page)?.title;
+    const title = PAGES.find(({ path }) => path === current)?.title;
     document.title = `${address.name ?? title ?? "Not found"} – ${database === MAIN ? "" : `${database} – `}Quorate`;
-  }, [address]);
+  }, [address, current]);
 
   if (refusal) return html`<${Login} reason=${refusal.reason} onLogin=${logIn} />`;
   if (problem) return html`<main><${ProblemBox} problem=${problem} onRetry=${begin} /></main>`;
   if (!session) return html`<main><${Loading} what="the console" /></main>`;
-  const found = PAGES.find(({ path, needs }) => path === address.page && (!needs || needs(session)));
+  const found = PAGES.find(({ path, needs }) => path === current && (!needs || needs(session)));
   return html`
     <a class="skip" href="#main" onClick=${(event) => {
       event.preventDefault();
       document.querySelector("main").focus();
     }}>Skip to the content</a>
-    <${Header} session=${session} current=${address.page} onLogout=${logOut} />
+    <${Header} session=${session} current=${current} onLogout=${logOut} />
     <main id="main" tabindex="-1">
       ${found ? html`<${found.page} key=${found.path} session=${session} address=${address} onLogin=${logIn} />`
               : html`<${Note}>This page does not exist, or you may not see it. <a href="#/overview">Overview</a><//>`}

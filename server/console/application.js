@@ -12,6 +12,7 @@ import { addressOf, canMove, Remarks, sizeText, VolumeState } from "./volume_sta
 
 /**
  * @import { Outcome } from "./databases.js"
+ * @import { Session } from "./schema.js"
  * @import { Host, Volume } from "./volume_state.js"
  */
 
@@ -55,8 +56,8 @@ function Status({ volume }) {
       : html`<p class="quiet">Its hosts have seen none since they started.</p>`}`;
 }
 
-/** @param {{address: {options: URLSearchParams}}} properties */
-export function Application({ address }) {
+/** @param {{session: Session, address: {options: URLSearchParams}}} properties */
+export function Application({ session: { isAdmin }, address }) {
   const { list: volume, isStale } = useLeaderList("/v1/volume");
   const [dialog, setDialog] = useState(null);
   const [restores, setRestores] = useState([]);
@@ -69,10 +70,11 @@ export function Application({ address }) {
   return html`
     <div class="table-head">
       <h1>${database}</h1>
-      <div class="actions">
-        <button type="button" disabled=${!volume || !canMove(volume)} onClick=${() => setDialog({})}>Move…</button>
-        <button type="button" onClick=${() => setDialog({ at: "" })}>Restore…</button>
-      </div>
+      ${isAdmin ? html`
+        <div class="actions">
+          <button type="button" disabled=${!volume || !canMove(volume)} onClick=${() => setDialog({})}>Move…</button>
+          <button type="button" onClick=${() => setDialog({ at: "" })}>Restore…</button>
+        </div>` : html`<p class="quiet">Only an admin of the cluster can move or restore it here.</p>`}
     </div>
     ${restores.length > 0 && html`<${Done} ...${restores.at(-1)} />`}
     ${isStale && html`<p class="quiet" role="status">The leader does not respond, so this state is out of date.</p>`}
@@ -80,7 +82,8 @@ export function Application({ address }) {
     <h2>Files</h2>
     <${VolumeFiles} key=${path} name=${database} path=${path} round=${restores.length} />
     <h2>Timeline</h2>
-    <${BackupTimeline} key=${restores.length} isAdmin onRestore=${(/** @type {string} */ at) => setDialog({ at })} />
+    <${BackupTimeline} key=${restores.length} isAdmin=${isAdmin}
+                       onRestore=${isAdmin && ((/** @type {string} */ at) => setDialog({ at }))} />
     ${dialog && ("at" in dialog
       ? html`<${RestoreDialog} name=${database} point=${dialog.at} onDone=${onDone} onClose=${onClose} />`
       : html`<${MoveDialog} volume=${volume} onClose=${onClose} />`)}`;

@@ -93,6 +93,6 @@ export const Backup = ({ session }) => html`
   <h1>Backup</h1>
   <${Continuous} session=${session} />
   <${Download} session=${session} />
-  ${session.isApplication && html`
+  ${session.isApplication && session.isAdmin && html`
     <p>To take the application back to an earlier point, use <a href="#/application">its timeline</a>.</p>`}
   ${session.isDatabaseAdmin ? html`<${Restore} session=${session} />` : html`<p class="quiet">Only an admin can restore.</p>`}`;

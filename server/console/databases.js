@@ -14,7 +14,7 @@ import { formatBytes } from "./values.js";
  * @import { Session } from "./schema.js"
  * @typedef {{name: string, bytes: number, max_bytes: number | null, created_at: string | null,
  *            disk_bytes?: number, is_volume?: boolean}} Database
- * @typedef {{message: string, name?: string, is_volume?: boolean}} Outcome
+ * @typedef {{message: string, name?: string}} Outcome
  * @typedef {{databases: Database[], next: string | null}} DatabasePage
  * @typedef {{kind: "create" | "fork" | "delete", database?: Database}} Change
  */
@@ -65,8 +65,8 @@ export function CreateDialog({ source, point, onDone, onClose }) {
       at: /^\d+$/.test(at) ? Number(at) : at || undefined,
       max_bytes: limit ? Number(limit) * MIB : undefined,
     };
-    const { is_volume } = await request("PUT", pathOf(name), { json, signal, headers: {} });
-    onDone({ message: `Created ${name}.`, name, is_volume });
+    await request("PUT", pathOf(name), { json, signal, headers: {} });
+    onDone({ message: `Created ${name}.`, name });
   };
   return html`
     <${FormDialog} title=${source ? `Fork ${source.name}` : "New database"} action=${source ? "Fork" : "Create"}
@@ -104,9 +104,9 @@ function DeleteDialog({ database, onDone, onClose }) {
 }
 
 /** @param {Outcome} properties */
-export const Done = ({ message, name, is_volume }) => html`
+export const Done = ({ message, name }) => html`
   <div class="message is-good" role="status">
-    ${message} ${name && html`<a href=${addressIn(name, is_volume ? "application" : "tables")}>Open it</a>`}
+    ${message} ${name && html`<a href=${addressIn(name, "tables")}>Open it</a>`}
   </div>`;
 
 /**
@@ -120,7 +120,7 @@ function Line({ database, ownership, backup, onChange }) {
   return html`
     <tr>
       <th scope="row">
-        <a href=${addressIn(name, database.is_volume && onChange ? "application" : "tables")}>${name}</a>${" "}
+        <a href=${addressIn(name, "tables")}>${name}</a>${" "}
         ${kind && html`<span class="badge">${kind}</span>${" "}`}
         ${name === chosen && html`<span class="badge">current</span>`}
       </th>

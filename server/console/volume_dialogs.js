@@ -32,7 +32,7 @@ export function RestoreDialog({ name, point, onDone, onClose }) {
     const at = String(fields.get("at")).trim();
     const json = { at: /^\d+$/.test(at) ? Number(at) : at };
     const { fork } = await request("POST", `/v1/volumes/${name}/restore`, { json, signal, headers: {} });
-    onDone({ message: `Restored ${name} to ${at}. Its former files are in ${fork}.`, name: fork, is_volume: true });
+    onDone({ message: `Restored ${name} to ${at}. Its former files are in ${fork}.`, name: fork });
   };
   return html`
     <${FormDialog} title=${`Restore ${name}?`} action="Restore" isDangerous phrase=${name} onSubmit=${restore}

@@ -3,8 +3,9 @@
 import shutil
 
 import pytest
-from test_console import ADMIN, browser, log_in, open_page  # noqa: F401  (fixtures)
+from test_console import ADMIN, READER, browser, log_in, open_page  # noqa: F401  (fixtures)
 from test_console_databases import create
+from volume_client import Inode, Name, new_owner
 
 pytestmark = pytest.mark.skipif(shutil.which("chromium") is None, reason="there is no browser")
 
@@ -72,3 +73,26 @@ def test_log_out_forgets_typed_sql(guarded, open_page):  # noqa: F811
     page.wait(is_stored)
     page.press("Log out")
     page.wait(f"find('Log in') && !{is_stored}")
+
+
+def log_in_with_roles(server, open_page, path, **roles):  # noqa: F811
+    databases = {name: {"role": role} for name, role in roles.items()}
+    assert server.put(f"/v1/users/{READER[0]}", {"role": "none", "password": READER[1], "databases": databases}).ok
+    page = open_page(server, path)
+    log_in(page, *READER)
+    return page
+
+
+@pytest.mark.parametrize("path", ["", "tables"])
+def test_a_reader_of_one_database_gets_it(guarded, open_page, path):  # noqa: F811
+    page = log_in_with_roles(guarded, open_page, path, shop="read")
+    page.wait("find('Switch database, now shop') && find('item') && !document.querySelector('[role=alert]')")
+
+
+def test_a_user_of_several_databases_chooses_and_a_volumes_admin_gets_the_application(guarded, open_page):  # noqa: F811
+    new_owner(guarded, "wiki").commit(Inode(2), Name(1, b"notes.txt", 2))
+    page = log_in_with_roles(guarded, open_page, "", shop="read", wiki="admin")
+    page.wait("find('shop') && !find('Tables') && !document.querySelector('[role=alert]')")
+    page.press("wiki")
+    page.wait_text("notes.txt", "web1")
+    assert "inodes" not in page.text() and page.evaluate("find('Move') ?? find('Restore') ?? null") is None
