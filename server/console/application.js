@@ -5,7 +5,7 @@ import { Time } from "./changes.js";
 import { database } from "./chosen_database.js";
 import { Done } from "./databases.js";
 import { timeText, useLeaderList } from "./leader_list.js";
-import { html, Loading } from "./ui.js";
+import { html, Loading, ProblemBox } from "./ui.js";
 import { MoveDialog, RestoreDialog } from "./volume_dialogs.js";
 import { VolumeFiles } from "./volume_files.js";
 import { addressOf, canMove, Remarks, sizeText, VolumeState } from "./volume_state.js";
@@ -31,12 +31,12 @@ function cellsOf({ host, directory, lag_ms, is_silent, problem }, isOwner) {
   return [host, isOwner ? "owner" : standby, directory, is_silent ? "silent" : timeText(lag_ms)];
 }
 
-/** @param {{volume: Volume}} properties */
-function Status({ volume }) {
+/** @param {{volume: Volume, isStale: boolean}} properties */
+function Status({ volume, isStale }) {
   const { owner, standbys, exits = [] } = volume;
   const hosts = [...owner ? [cellsOf(owner, true)] : [], ...standbys.map((host) => cellsOf(host, false))];
   const facts = Object.entries({
-    State: html`<${VolumeState} volume=${volume} />`,
+    State: html`<${VolumeState} volume=${volume} isStale=${isStale} />`,
     Address: addressOf(volume) ?? "none",
     Owner: owner?.host ?? "none",
     Files: volume.files.toLocaleString("en"),
@@ -58,7 +58,7 @@ function Status({ volume }) {
 
 /** @param {{session: Session, address: {options: URLSearchParams}}} properties */
 export function Application({ session: { isAdmin }, address }) {
-  const { list: volume, isStale } = useLeaderList("/v1/volume");
+  const { list: volume, isStale, problem } = useLeaderList("/v1/volume");
   const [dialog, setDialog] = useState(null);
   const [restores, setRestores] = useState([]);
   const path = address.options.get("path") ?? "";
@@ -67,6 +67,8 @@ export function Application({ session: { isAdmin }, address }) {
     setRestores([...restores, outcome]);
     scrollTo(0, 0);
   };
+  // It was deleted, or the user may no longer see it.
+  if (problem && !problem.retryable) return html`<h1>${database}</h1><${ProblemBox} problem=${problem} />`;
   return html`
     <div class="table-head">
       <h1>${database}</h1>
@@ -77,8 +79,8 @@ export function Application({ session: { isAdmin }, address }) {
         </div>` : html`<p class="quiet">Only an admin of the cluster can move or restore it here.</p>`}
     </div>
     ${restores.length > 0 && html`<${Done} ...${restores.at(-1)} />`}
-    ${isStale && html`<p class="quiet" role="status">The leader does not respond, so this state is out of date.</p>`}
-    ${volume ? html`<${Status} volume=${volume} />` : html`<${Loading} what="its state" />`}
+    ${isStale && html`<p class="quiet" role="status">The cluster does not respond, so this state is out of date.</p>`}
+    ${volume ? html`<${Status} volume=${volume} isStale=${isStale} />` : html`<${Loading} what="its state" />`}
     <h2>Files</h2>
     <${VolumeFiles} key=${path} name=${database} path=${path} round=${restores.length} />
     <h2>Timeline</h2>

@@ -81,12 +81,15 @@ function Restore({ session }) {
 function Continuous({ session }) {
   const { list, isStale } = useLeaderList("/v1/cluster");
   const { backup, settings } = list ?? session.cluster;
+  const [isUnreadable, setUnreadable] = useState(false);
   // A user who has only some databases is not told the state, but may read the commits.
   return html`
     ${isStale && html`<p class="quiet" role="status">The server does not respond, so this state is out of date.</p>`}
     ${settings?.backups_paused && html`<${SettingFindings} status=${settings} />`}
-    ${backup && html`<${BackupState} backup=${backup} name=${database} isPaused=${settings?.backups_paused} />`}
-    ${session.isDatabaseAdmin && html`<${BackupTimeline} isAdmin=${session.isAdmin} />`}`;
+    ${backup && html`
+      <${BackupState} backup=${backup} name=${database} isPaused=${settings?.backups_paused}
+                      isStale=${isStale || isUnreadable} />`}
+    ${session.isDatabaseAdmin && html`<${BackupTimeline} isAdmin=${session.isAdmin} onUnreadable=${setUnreadable} />`}`;
 }
 
 export const Backup = ({ session }) => html`

@@ -1,6 +1,6 @@
 // The commits in the continuous backup, as `quorate db log` lists them. Any point can be compared or forked,
 // and one of a volume restored.
-import { useRef, useState } from "./preact_hooks.js";
+import { useEffect, useRef, useState } from "./preact_hooks.js";
 import { asTableCounts, DiffDialog, FileOperation } from "./backup_diff.js";
 import { ReportNotes, ReportProgress, useReport } from "./backup_report.js";
 import { Counts, Time } from "./changes.js";
@@ -121,14 +121,21 @@ function PointForm({ begins, onSearch, onCompare, onFork, onRestore }) {
     </form>`;
 }
 
-/** @param {{isAdmin: boolean, onRestore?: (at: string) => void}} properties */
-export function BackupTimeline({ isAdmin, onRestore }) {
+/**
+ * `onUnreadable` learns whether reading the latest commits has failed.
+ * @param {{isAdmin: boolean, onRestore?: (at: string) => void, onUnreadable?: (hasFailed: boolean) => void}} properties
+ */
+export function BackupTimeline({ isAdmin, onRestore, onUnreadable }) {
   // The query of each page up to the one that is shown. One commit more than a page tells where the next begins.
   const limit = PAGE_COMMITS + 1;
   const [pages, setPages] = useState([{ limit }]);
   const [dialog, setDialog] = useState(null);
   const [done, setDone] = useState(null);
   const { report, problem, step } = useReport("/v1/log", pages.at(-1));
+  useEffect(() => {
+    const { to, table } = pages.at(-1);
+    if (!to && !table && (report || problem)) onUnreadable?.(Boolean(problem));
+  }, [report, problem]);
   const begins = useRef(undefined);
   if (report) begins.current = report.all("range")[0]?.backup_begins.time;
   const commits = report?.all("commit").reverse() ?? [];

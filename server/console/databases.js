@@ -110,10 +110,10 @@ export const Done = ({ message, name }) => html`
   </div>`;
 
 /**
- * @param {{database: Database, ownership?: Ownership, backup?: Backup,
+ * @param {{database: Database, ownership?: Ownership, backup?: Backup, isStale: boolean,
  *          onChange: false | ((change: Change) => void)}} properties
  */
-function Line({ database, ownership, backup, onChange }) {
+function Line({ database, ownership, backup, isStale, onChange }) {
   const { name, bytes, disk_bytes, max_bytes, created_at } = database;
   const kind = database.is_volume ? "volume" : ownership?.place && "mounted";
   const created = created_at && new Date(created_at).toLocaleString("en", { dateStyle: "medium", timeStyle: "short" });
@@ -128,7 +128,7 @@ function Line({ database, ownership, backup, onChange }) {
       <td class="is-number">${formatBytes(bytes)}</td>
       <td class="is-number">${max_bytes === null ? "" : formatBytes(max_bytes)}</td>
       <td class="is-number">${disk_bytes ? formatBytes(disk_bytes) : ""}</td>
-      ${backup && html`<td><${Restorability} backup=${backup} name=${name} /></td>`}
+      ${backup && html`<td><${Restorability} backup=${backup} name=${name} isStale=${isStale} /></td>`}
       <td>${created}</td>
       ${onChange && html`
         <td class="edit">
@@ -144,7 +144,8 @@ function Line({ database, ownership, backup, onChange }) {
 /** @param {{session: Session, databases: Database[], onChange: false | ((change: Change) => void)}} properties */
 function Listing({ session, databases, onChange }) {
   const ownerships = useOwnerships(session.isAdmin ? databases : null);
-  const { backup } = useLeaderList("/v1/cluster").list ?? session.cluster;
+  const { list, isStale } = useLeaderList("/v1/cluster");
+  const { backup } = list ?? session.cluster;
   return html`
     <div class="scroll databases" role="region" aria-label="Databases" tabindex="0">
       <table>
@@ -159,7 +160,7 @@ function Listing({ session, databases, onChange }) {
         <tbody>
           ${databases.map((each) => html`
             <${Line} key=${each.name} database=${each} ownership=${ownerships.get(each.name)} backup=${backup}
-                     onChange=${onChange} />`)}
+                     isStale=${isStale} onChange=${onChange} />`)}
         </tbody>
       </table>
     </div>`;

@@ -11,6 +11,8 @@ export const timeText = (time_ms) => (time_ms < 1000 ? `${time_ms} ms` : `${Math
 export function useLeaderList(path) {
   const [list, setList] = useState(/** @type {any} */ (null));
   const [isStale, setStale] = useState(false);
+  // Why the last request has failed.
+  const [problem, setProblem] = useState(null);
   useEffect(() => {
     const abort = new AbortController();
     /** @type {ReturnType<typeof setTimeout> | undefined} */
@@ -18,10 +20,10 @@ export function useLeaderList(path) {
     const refresh = async () => {
       if (!document.hidden) {
         const overdue = setTimeout(() => setStale(true), REFRESH_MS);
-        const listed = await get(path, abort.signal).catch(() => null);
+        const failure = await get(path, abort.signal).then(setList).then(() => null, (error) => error);
         clearTimeout(overdue);
-        setStale(!listed);
-        if (listed) setList(listed);
+        setStale(failure !== null);
+        setProblem(failure);
       }
       if (!abort.signal.aborted) timer = setTimeout(refresh, REFRESH_MS);
     };
@@ -31,5 +33,5 @@ export function useLeaderList(path) {
       clearTimeout(timer);
     };
   }, [path]);
-  return { list, isStale };
+  return { list, isStale, problem };
 }

@@ -52,13 +52,13 @@ export function useLive(source) {
 
 /**
  * Like `useLoaded`, and loads again quietly when `round` changes. A load that may succeed later is repeated while the
- * last value stays.
+ * last value stays, which `isStale` tells.
  * @template T
  * @param {(signal: AbortSignal) => Promise<T>} load
  * @param {unknown[]} dependencies
  * @param {number} round
  * @param {number} rest the pause after a load, as a multiple of its time
- * @returns {{value: T | null, problem: Failure | null, isLoading: boolean}}
+ * @returns {{value: T | null, problem: Failure | null, isLoading: boolean, isStale?: boolean}}
  */
 export function useRefreshed(load, dependencies, round, rest = 2) {
   const [state, setState] = useState({ value: null, problem: null, isLoading: true });
@@ -74,9 +74,10 @@ export function useRefreshed(load, dependencies, round, rest = 2) {
         const due = new Promise((resolve) => { refresh.current = resolve; });
         const began = performance.now();
         try {
-          update({ value: await load(signal), problem: null, isLoading: false });
+          update({ value: await load(signal), problem: null, isLoading: false, isStale: false });
         } catch (error) {
           const problem = /** @type {Failure} */ (error);
+          update({ isStale: true });
           if (isFirst || !problem.retryable) update({ problem, isLoading: false });
           if (problem.retryable) {
             await sleep(RETRY_PAUSE_MS, signal);

@@ -1,7 +1,7 @@
 // The mounts, their lag and their write locks, from GET /v1/mounts.
 import { timeText, useLeaderList } from "./leader_list.js";
 import { placeOf } from "./owner.js";
-import { html } from "./ui.js";
+import { html, State } from "./ui.js";
 
 const MOST_ROWS = 200;
 
@@ -10,15 +10,15 @@ const MOST_ROWS = 200;
  *             lag_ms: number, locks: string[], is_silent: boolean, silent_ms: number }} Mount
  */
 
-/** @param {{ mount: Mount }} props */
-function MountRow({ mount }) {
+/** @param {{ mount: Mount, isStale: boolean }} props */
+function MountRow({ mount, isStale }) {
   const isSilent = mount.is_silent;
   return html`
     <tr>
       <th scope="row">${placeOf(mount)}</th>
       <td>${mount.mode.replaceAll("_", "-")}</td>
-      <td class=${`state ${isSilent ? "is-bad" : "is-good"}`}>
-        ${isSilent ? `silent for ${timeText(mount.silent_ms)}` : "running"}</td>
+      <td><${State} tone=${isSilent ? "is-bad" : "is-good"} isStale=${isStale}>
+        ${isSilent ? `silent for ${timeText(mount.silent_ms)}` : "running"}<//></td>
       <td>${mount.user}</td>
       <td class="is-number">${mount.databases.toLocaleString("en")}</td>
       <td class="is-number">${isSilent ? "unknown" : mount.lag_ms === 0 ? "none" : timeText(mount.lag_ms)}</td>
@@ -34,7 +34,7 @@ export function Mounts() {
   const sorted = [...mounts].sort((one, other) => placeOf(one).localeCompare(placeOf(other), "en", { numeric: true }));
   return html`
     <h2>Mounts</h2>
-    ${isStale && html`<p class="quiet" role="status">The leader does not respond, so this list is out of date.</p>`}
+    ${isStale && html`<p class="quiet" role="status">The cluster does not respond, so this list is out of date.</p>`}
     <div class="scroll mounts" role="region" aria-label="Mounts" tabindex="0">
       <table>
         <thead>
@@ -44,7 +44,8 @@ export function Mounts() {
             <th scope="col">Write locks</th>
           </tr>
         </thead>
-        <tbody>${sorted.slice(0, MOST_ROWS).map((mount) => html`<${MountRow} key=${mount.id} mount=${mount} />`)}</tbody>
+        <tbody>${sorted.slice(0, MOST_ROWS).map((mount) => html`
+          <${MountRow} key=${mount.id} mount=${mount} isStale=${isStale} />`)}</tbody>
       </table>
     </div>
     ${mounts.length > MOST_ROWS && html`

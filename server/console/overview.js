@@ -7,10 +7,12 @@ import { database } from "./chosen_database.js";
 import { Mounts } from "./mounts.js";
 import { SettingFindings } from "./settings.js";
 import { Volumes } from "./volumes.js";
-import { FormDialog, html, Loading, Note, plural, ProblemBox } from "./ui.js";
+import { FormDialog, html, Loading, Note, plural, ProblemBox, State } from "./ui.js";
 import { formatBytes } from "./values.js";
 
 const REFRESH_MS = 2_000;
+// A server that hangs gives no error.
+const OVERDUE_MS = 5_000;
 const MODES = {
   quorum: "A write needs a majority of the nodes. The others catch up.",
   dual_write: "A write needs every node. While one is down, writes fail.",
@@ -40,6 +42,7 @@ function useCluster(first) {
     let former = null;
     const refresh = async () => {
       if (!document.hidden) {
+        const overdue = setTimeout(() => setState((last) => ({ ...last, isStale: true })), OVERDUE_MS);
         try {
           const [cluster, logBytes] = await Promise.all([get("/v1/cluster", abort.signal), readLogSizes(abort.signal)]);
           const now = performance.now();
@@ -48,7 +51,9 @@ function useCluster(first) {
           setState({ cluster, logBytes, writes, problem: null });
         } catch (problem) {
           if (abort.signal.aborted) return;
-          setState((last) => ({ ...last, problem }));
+          setState((last) => ({ ...last, problem, isStale: true }));
+        } finally {
+          clearTimeout(overdue);
         }
       }
       if (!abort.signal.aborted) timer = setTimeout(refresh, REFRESH_MS);
@@ -76,13 +81,14 @@ function lagText({ lag, engine }) {
   return `${lag.toLocaleString("en")} log ${lag === 1 ? "entry" : "entries"}`;
 }
 
-function NodeCard({ node, logBytes, canChange, onLead, onRemove }) {
+function NodeCard({ node, logBytes, isStale, canChange, onLead, onRemove }) {
   const { role } = node;
   const canLead = role === "follower" && node.state === "running";
   return html`
     <li class="card node" data-node=${node.id}>
       <h2>${node.id} <span class=${`badge ${role === "leader" ? "is-leader" : ""}`}>${role}</span></h2>
-      <p class=${`state ${health(node)}`}>${words(node.state)}${node.out_of_dual_write ? ", not waited for" : ""}</p>
+      <p><${State} tone=${health(node)} isStale=${isStale}>
+        ${words(node.state)}${node.out_of_dual_write ? ", not waited for" : ""}<//></p>
       ${node.detail && html`<p>${node.detail}</p>`}
       <dl>
         <${Fact} name="Lag">${lagText(node)}<//>
@@ -154,7 +160,7 @@ function ChangeDialog({ change, cluster, onClose, onReport }) {
 }
 
 export function Overview({ session }) {
-  const { cluster, logBytes, writes, problem } = useCluster(session.cluster);
+  const { cluster, logBytes, writes, problem, isStale } = useCluster(session.cluster);
   const [change, setChange] = useState(null);
   const [report, setReport] = useState(null);
   const canChange = session.isAdmin && !session.isPostgres;
@@ -165,12 +171,13 @@ export function Overview({ session }) {
   return html`
     <h1>Overview</h1>
     <${ProblemBox} problem=${problem}><p>What you see below is from before. The console keeps trying.</p><//>
+    ${isStale && !problem && html`<${Note}>The server does not respond. What you see below is from before.<//>`}
     ${!cluster.leader && html`<${Note}>No leader is elected. Writes wait until there is one.<//>`}
     ${cluster.leader && !can_commit.ok && html`<${Note}>The cluster cannot commit. ${can_commit.detail}<//>`}
     ${cluster.leader && !can_read.ok && html`<${Note}>This server is not ready for reads. ${can_read.detail}<//>`}
     ${canChange && html`<${Volumes} />`}
     <dl class="card facts">
-      <${Fact} name="Nodes running">${running} of ${cluster.nodes.length}<//>
+      <${Fact} name="Nodes running">${isStale ? "unknown" : `${running} of ${cluster.nodes.length}`}<//>
       <${Fact} name="Leader">${cluster.leader ?? "none"}<//>
       ${!session.isPostgres && html`
         <${Fact} name="Mode">${cluster.mode}<//>
@@ -180,11 +187,12 @@ export function Overview({ session }) {
         <${Fact} name="Log entries per second">
           ${writes === null ? "…" : Math.max(0, Math.round(writes)).toLocaleString("en")}<//>`}
     </dl>
-    ${cluster.backup && html`<${BackupState} backup=${cluster.backup} isPaused=${cluster.settings?.backups_paused} />`}
+    ${cluster.backup && html`
+      <${BackupState} backup=${cluster.backup} isPaused=${cluster.settings?.backups_paused} isStale=${isStale} />`}
     <${SettingFindings} status=${cluster.settings} />
     <ul class="nodes">
       ${cluster.nodes.map((node) => html`
-        <${NodeCard} key=${node.id} node=${node} logBytes=${logBytes[node.id]} canChange=${canChange}
+        <${NodeCard} key=${node.id} node=${node} logBytes=${logBytes[node.id]} isStale=${isStale} canChange=${canChange}
                      onLead=${() => setChange({ kind: "lead", node: node.id })}
                      onRemove=${() => setChange({ kind: "remove", node: node.id })} />`)}
     </ul>

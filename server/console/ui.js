@@ -80,6 +80,10 @@ export function ProblemBox({ problem, onRetry, children }) {
 
 export const Note = ({ children }) => html`<div class="message">${children}</div>`;
 
+// `isStale` says that the server no longer confirms the state.
+export const State = ({ tone, isStale, title, children }) =>
+  html`<span class=${`state ${isStale ? "quiet" : tone}`} title=${title}>${isStale ? "unknown" : children}</span>`;
+
 export const Loading = ({ what }) => html`<p class="quiet" role="status">Loading ${what}…</p>`;
 
 // Pages without HTTPS have no clipboard.

@@ -1,5 +1,5 @@
 // How a volume's application is doing, from GET /v1/volume and /v1/volumes.
-import { html } from "./ui.js";
+import { html, State } from "./ui.js";
 import { formatBytes } from "./values.js";
 
 /**
@@ -26,10 +26,10 @@ function stateOf({ owner, health, is_importing, is_move_requested }) {
   return is_move_requested ? { text: "moving", tone: "is-busy" } : { text: "running", tone: "is-good" };
 }
 
-/** @param {{ volume: Volume }} props */
-export function VolumeState({ volume }) {
+/** @param {{ volume: Volume, isStale: boolean }} props */
+export function VolumeState({ volume, isStale }) {
   const { text, tone } = stateOf(volume);
-  return html`<span class=${`state ${tone}`}>${text}</span>`;
+  return html`<${State} tone=${tone} isStale=${isStale}>${text}<//>`;
 }
 
 /** @param {Volume} volume */

@@ -17,14 +17,14 @@ function Hosts({ hosts }) {
     </div>`);
 }
 
-/** @param {{ volume: Volume, onMove: () => void }} props */
-function VolumeRow({ volume, onMove }) {
+/** @param {{ volume: Volume, isStale: boolean, onMove: () => void }} props */
+function VolumeRow({ volume, isStale, onMove }) {
   const name = html`<th scope="row"><a href=${addressIn(volume.name, "application")}>${volume.name}</a></th>`;
   if (volume.error) return html`<tr>${name}<td colspan="7">${volume.error}</td></tr>`;
   return html`
     <tr>
       ${name}
-      <td><${VolumeState} volume=${volume} /></td>
+      <td><${VolumeState} volume=${volume} isStale=${isStale} /></td>
       <td><${Hosts} hosts=${volume.owner ? [volume.owner] : []} /></td>
       <td><${Hosts} hosts=${volume.standbys} /></td>
       <td class="is-number">${volume.files.toLocaleString("en")}</td>
@@ -48,7 +48,7 @@ export function Volumes() {
   const moving = volumes.find(({ id, error }) => id === movingId && !error);
   return html`
     <h2>Applications</h2>
-    ${isStale && html`<p class="quiet" role="status">The leader does not respond, so this list is out of date.</p>`}
+    ${isStale && html`<p class="quiet" role="status">The cluster does not respond, so this list is out of date.</p>`}
     <div class="scroll mounts" role="region" aria-label="Volumes" tabindex="0">
       <table>
         <thead>
@@ -60,7 +60,7 @@ export function Volumes() {
         </thead>
         <tbody>
           ${volumes.map((volume) => html`
-            <${VolumeRow} key=${volume.id} volume=${volume} onMove=${() => setMovingId(volume.id)} />`)}
+            <${VolumeRow} key=${volume.id} volume=${volume} isStale=${isStale} onMove=${() => setMovingId(volume.id)} />`)}
         </tbody>
       </table>
     </div>

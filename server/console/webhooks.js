@@ -3,7 +3,7 @@ import { useEffect, useState } from "./preact_hooks.js";
 import { get, Problem, request } from "./api.js";
 import { hasHistory, readSettings } from "./history_settings.js";
 import { useRefreshed } from "./live.js";
-import { FormDialog, html, Loading, Note, plural, ProblemBox, useLoaded } from "./ui.js";
+import { FormDialog, html, Loading, Note, plural, ProblemBox, State, useLoaded } from "./ui.js";
 
 /**
  * @import { Table } from "./schema.js"
@@ -101,13 +101,13 @@ function WebhookDialog({ webhook, onSaved, onClose }) {
     <//>`;
 }
 
-/** @param {{webhook: Webhook, onEdit: () => void, onDelete: () => void}} properties */
-function WebhookCard({ webhook, onEdit, onDelete }) {
+/** @param {{webhook: Webhook, isStale?: boolean, onEdit: () => void, onDelete: () => void}} properties */
+function WebhookCard({ webhook, isStale, onEdit, onDelete }) {
   const { name, url, tables, position, state, last_error, failing_since, attempts } = webhook;
   const since = failing_since && `Failing since ${new Date(failing_since).toLocaleString("en")}`;
   return html`
     <section class="card webhook" aria-label=${`Webhook ${name}`}>
-      <h2>${name} <span class=${`state live ${LOOKS[state]}`}>${state}</span></h2>
+      <h2>${name} <span class="small"><${State} tone=${LOOKS[state]} isStale=${isStale}>${state}<//></span></h2>
       <dl>
         <div><dt>URL</dt><dd>${url}</dd></div>
         <div><dt>Tables</dt><dd>${tables.join(", ") || "all with a history"}</dd></div>
@@ -132,7 +132,7 @@ export function Webhooks() {
     const timer = setInterval(() => document.hidden || reload(), REFRESH_MS);
     return () => clearInterval(timer);
   }, []);
-  const { value, problem } = useRefreshed(readWebhooks, [], round);
+  const { value, problem, isStale } = useRefreshed(readWebhooks, [], round);
   // {webhook}, which is null for a new one.
   const [editing, setEditing] = useState(null);
   const [deleting, setDeleting] = useState(null);
@@ -162,7 +162,7 @@ export function Webhooks() {
     ${value?.length === 0 && html`
       <${Note}>There are no webhooks yet. A webhook posts each transaction that changes its tables to a URL.<//>`}
     ${value?.map((webhook) => html`
-      <${WebhookCard} key=${webhook.name} webhook=${webhook} onEdit=${() => setEditing({ webhook })}
+      <${WebhookCard} key=${webhook.name} webhook=${webhook} isStale=${isStale} onEdit=${() => setEditing({ webhook })}
                       onDelete=${() => setDeleting(webhook)} />`)}
     ${editing && html`<${WebhookDialog} ...${editing} onSaved=${onSaved} onClose=${() => setEditing(null)} />`}
     ${deleting && html`
