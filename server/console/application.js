@@ -53,7 +53,8 @@ function Status({ volume, isStale }) {
     ${exits.length > 0 ? html`
       <${Listing} label="Last exits" titles=${["When", "Host", "Code", "Cause"]} rows=${exits.map((exit) =>
         [html`<${Time} time=${exit.time} />`, exit.host, exit.exit_code, exit.cause])} />`
-      : html`<p class="quiet">Its hosts have seen none since they started.</p>`}`;
+      : html`<p class="quiet">Its hosts have seen none since they started.</p>`}
+    <p class="small quiet">A host that is killed or loses power reports no exit, so it is missing here.</p>`;
 }
 
 /** @param {{session: Session, address: {options: URLSearchParams}}} properties */

@@ -72,6 +72,15 @@ Judgement judge_running_owner(const MountReport& owner) {
   return {};
 }
 
+// Returns whether the owner has a fault of its own, which an earlier failure on another host would
+// hide.
+bool has_own_fault(const VolumeStatus& status, const MountReport& failed) {
+  if (!status.owner || status.owner->id == failed.id) return false;
+  return is_silent(*status.owner) ||
+         status.owner->application.state == ApplicationReport::State::unhealthy ||
+         status.owner->lag_ms >= kStalledOwnerMs;
+}
+
 Judgement judge_hosts(const VolumeStatus& status) {
   if (!status.state)
     return {{.reason = HealthReason::unreadable, .detail = status.state.error().message}};
@@ -82,10 +91,13 @@ Judgement judge_hosts(const VolumeStatus& status) {
                                 : "A restore on " + status.owner->host +
                                       " has been interrupted. A host can take it after a minute."}};
   }
-  if (const MountReport* const host = most_failed_host(status)) {
+  if (const MountReport* const host = most_failed_host(status);
+      host != nullptr && !has_own_fault(status, *host)) {
     using State = ApplicationReport::State;
     const State state = is_owned ? status.owner->application.state : State::exited;
     const bool runs = state == State::running || state == State::none;
+    if (is_owned && state == State::exited && status.owner->application.failures != 0)
+      return failure_on(*status.owner, false);
     if (!runs || host->application.failures >= kFailuresOfLoop) return failure_on(*host, runs);
   }
   if (is_owned) return judge_running_owner(*status.owner);
