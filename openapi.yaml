@@ -8982,6 +8982,9 @@ components:
         host:
           type: string
           description: Where it happened.
+        directory:
+          type: string
+          description: Where that host shows the volume.
         exit_code:
           type: integer
           description: That of the command or the service. A start that has failed has 1.

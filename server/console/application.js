@@ -8,7 +8,7 @@ import { timeText, useLeaderList } from "./leader_list.js";
 import { html, Loading, ProblemBox } from "./ui.js";
 import { MoveDialog, RestoreDialog } from "./volume_dialogs.js";
 import { VolumeFiles } from "./volume_files.js";
-import { addressOf, canMove, Remarks, sizeText, VolumeState } from "./volume_state.js";
+import { addressOf, canMove, hostName, Remarks, sizeText, VolumeState } from "./volume_state.js";
 
 /**
  * @import { Outcome } from "./databases.js"
@@ -38,7 +38,7 @@ function Status({ volume, isStale }) {
   const facts = Object.entries({
     State: html`<${VolumeState} volume=${volume} isStale=${isStale} />`,
     Address: addressOf(volume) ?? "none",
-    Owner: owner?.host ?? "none",
+    Owner: owner ? hostName(owner, volume) : "none",
     Files: volume.files.toLocaleString("en"),
     Size: sizeText(volume),
   });
@@ -52,7 +52,7 @@ function Status({ volume, isStale }) {
     <h2>Last exits</h2>
     ${exits.length > 0 ? html`
       <${Listing} label="Last exits" titles=${["When", "Host", "Code", "Cause"]} rows=${exits.map((exit) =>
-        [html`<${Time} time=${exit.time} />`, exit.host, exit.exit_code, exit.cause])} />`
+        [html`<${Time} time=${exit.time} />`, hostName(exit, volume), exit.exit_code, exit.cause])} />`
       : html`<p class="quiet">Its hosts have seen none since they started.</p>`}
     <p class="small quiet">A host that is killed or loses power reports no exit, so it is missing here.</p>`;
 }

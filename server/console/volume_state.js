@@ -1,11 +1,12 @@
 // How a volume's application is doing, from GET /v1/volume and /v1/volumes.
+import { placeOf } from "./owner.js";
 import { html, State } from "./ui.js";
 import { formatBytes } from "./values.js";
 
 /**
  * @typedef {{ id: string, host: string, directory: string, lag_ms: number, is_silent: boolean, address?: string,
  *             problem?: string }} Host
- * @typedef {{ time: string, host: string, exit_code: number, cause: string }} Exit
+ * @typedef {{ time: string, host: string, directory: string, exit_code: number, cause: string }} Exit
  * @typedef {{ name: string, id: string, error?: string, files: number, bytes: number, max_bytes: number | null,
  *             is_importing: boolean, is_move_requested: boolean, owner: Host | null, standbys: Host[], exits?: Exit[],
  *             health: { ok: boolean, reason?: string, detail?: string }, warnings: string[] }} Volume
@@ -30,6 +31,16 @@ function stateOf({ owner, health, is_importing, is_move_requested }) {
 export function VolumeState({ volume, isStale }) {
   const { text, tone } = stateOf(volume);
   return html`<${State} tone=${tone} isStale=${isStale}>${text}<//>`;
+}
+
+/**
+ * A host's name, with its directory if the volume has another host of that name.
+ * @type {(host: Host | Exit, volume: Volume) => string}
+ */
+export function hostName(host, { owner, standbys, exits = [] }) {
+  const isShared = [...owner ? [owner] : [], ...standbys, ...exits]
+    .some((other) => other.host === host.host && other.directory !== host.directory);
+  return isShared ? placeOf(host) : host.host;
 }
 
 /** @param {Volume} volume */

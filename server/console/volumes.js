@@ -4,16 +4,16 @@ import { addressIn } from "./chosen_database.js";
 import { timeText, useLeaderList } from "./leader_list.js";
 import { html } from "./ui.js";
 import { MoveDialog } from "./volume_dialogs.js";
-import { addressOf, canMove, Remarks, sizeText, VolumeState } from "./volume_state.js";
+import { addressOf, canMove, hostName, Remarks, sizeText, VolumeState } from "./volume_state.js";
 
 /** @import { Host, Volume } from "./volume_state.js" */
 
-/** @param {{ hosts: Host[] }} props */
-function Hosts({ hosts }) {
+/** @param {{ hosts: Host[], volume: Volume }} props */
+function Hosts({ hosts, volume }) {
   if (hosts.length === 0) return html`<span class="quiet">none</span>`;
   return hosts.map((host) => html`
     <div key=${host.id} title=${host.directory}>
-      ${host.host} <span class="quiet">${host.is_silent ? "silent" : `lag ${timeText(host.lag_ms)}`}</span>
+      ${hostName(host, volume)} <span class="quiet">${host.is_silent ? "silent" : `lag ${timeText(host.lag_ms)}`}</span>
     </div>`);
 }
 
@@ -25,8 +25,8 @@ function VolumeRow({ volume, isStale, onMove }) {
     <tr>
       ${name}
       <td><${VolumeState} volume=${volume} isStale=${isStale} /></td>
-      <td><${Hosts} hosts=${volume.owner ? [volume.owner] : []} /></td>
-      <td><${Hosts} hosts=${volume.standbys} /></td>
+      <td><${Hosts} hosts=${volume.owner ? [volume.owner] : []} volume=${volume} /></td>
+      <td><${Hosts} hosts=${volume.standbys} volume=${volume} /></td>
       <td class="is-number">${volume.files.toLocaleString("en")}</td>
       <td class="is-number">${sizeText(volume)}</td>
       <td>${addressOf(volume)}</td>

@@ -36,6 +36,7 @@ JsonTree exits_json(const volume::VolumeStatus& status) {
     for (const ApplicationExit& each : host.exits) {
       by_time.emplace(each.at_ms, JsonTree{{"time", quorate::time_text(each.at_ms)},
                                            {"host", host.host},
+                                           {"directory", host.directory},
                                            {"exit_code", each.exit_code},
                                            {"cause", each.cause}});
     }
