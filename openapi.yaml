@@ -4399,7 +4399,7 @@ paths:
                 $ref: '#/components/schemas/RestoredVolume'
               example:
                 index: 52117
-                fork: wiki.before-restore-20260501-9f3c51d0
+                fork: wiki.before-restore-20260501-123000Z-9f3c51d0
         '400':
           $ref: '#/components/responses/BadRequest'
         '401':
@@ -6026,7 +6026,7 @@ paths:
         time, for which they stop serving for about a second, or for as long as their disks take to copy the file. Nodes that
         are away do so when they are back. Requests that are under way at that moment may fail with `node_unavailable`.
 
-        First, the present data is saved as the database `NAME.before-restore-DATE-ID`, which stays until an admin of the
+        First, the present data is saved as the database `NAME.before-restore-TIME-ID`, which stays until an admin of the
         cluster deletes it. If that fails, as on a witness or a full disk, nothing is restored. The fork also gets the
         writes that arrive during the restore, unless this server fails before it responds. If it cannot get them, the
         response is 500 with the outcome `applied`, and names the file that has them.
@@ -6076,7 +6076,7 @@ paths:
               example:
                 index: 4812
                 bytes: 1048576
-                fork: shop.before-restore-20260501-3f9a1c07
+                fork: shop.before-restore-20260501-123000Z-3f9a1c07
         '400':
           $ref: '#/components/responses/BadRequest'
         '401':

@@ -14,10 +14,10 @@ namespace quorate::volume {
 
 inline constexpr std::string_view kBeforeRestore = "before-restore";
 
-// Has the volume's name, the purpose, the date and a random part.
+// Has the volume's name, the purpose, the time in UTC and a random part.
 inline std::string new_fork_name(std::string_view volume, std::string_view purpose) {
-  return fmt::format("{:.90}.{}-{:%Y%m%d}-{:08x}", volume, purpose, fmt::gmtime(std::time(nullptr)),
-                     static_cast<std::uint32_t>(random_number()));
+  return fmt::format("{:.85}.{}-{:%Y%m%d-%H%M%S}Z-{:08x}", volume, purpose,
+                     fmt::gmtime(std::time(nullptr)), static_cast<std::uint32_t>(random_number()));
 }
 
 }  // namespace quorate::volume
