@@ -6,8 +6,9 @@ import { database } from "./chosen_database.js";
 import { Done } from "./databases.js";
 import { timeText, useLeaderList } from "./leader_list.js";
 import { html, Loading, ProblemBox } from "./ui.js";
-import { MoveDialog, RestoreDialog } from "./volume_dialogs.js";
 import { VolumeFiles } from "./volume_files.js";
+import { MoveDialog } from "./volume_move.js";
+import { RestoreDialog } from "./volume_restore.js";
 import { addressOf, canMove, hostName, Remarks, sizeText, VolumeState } from "./volume_state.js";
 
 /**
@@ -61,11 +62,17 @@ function Status({ volume, isStale }) {
 export function Application({ session: { isAdmin }, address }) {
   const { list: volume, isStale, problem } = useLeaderList("/v1/volume");
   const [dialog, setDialog] = useState(null);
-  const [restores, setRestores] = useState([]);
+  const [done, setDone] = useState(null);
+  const [restores, setRestores] = useState(0);
   const path = address.options.get("path") ?? "";
   const onClose = () => setDialog(null);
-  const onDone = (/** @type {Outcome} */ outcome) => {
-    setRestores([...restores, outcome]);
+  const open = (/** @type {object} */ wanted) => {
+    setDone(null);
+    setDialog(wanted);
+  };
+  const onRestored = (/** @type {Outcome} */ outcome) => {
+    setDone(outcome);
+    setRestores(restores + 1);
     scrollTo(0, 0);
   };
   // It was deleted, or the user may no longer see it.
@@ -75,19 +82,19 @@ export function Application({ session: { isAdmin }, address }) {
       <h1>${database}</h1>
       ${isAdmin ? html`
         <div class="actions">
-          <button type="button" disabled=${!volume || !canMove(volume)} onClick=${() => setDialog({})}>Move…</button>
-          <button type="button" onClick=${() => setDialog({ at: "" })}>Restore…</button>
+          <button type="button" disabled=${!volume || !canMove(volume)} onClick=${() => open({})}>Move…</button>
+          <button type="button" onClick=${() => open({ at: "" })}>Restore…</button>
         </div>` : html`<p class="quiet">Only an admin of the cluster can move or restore it here.</p>`}
     </div>
-    ${restores.length > 0 && html`<${Done} ...${restores.at(-1)} />`}
+    ${done && html`<${Done} ...${done} />`}
     ${isStale && html`<p class="quiet" role="status">The cluster does not respond, so this state is out of date.</p>`}
     ${volume ? html`<${Status} volume=${volume} isStale=${isStale} />` : html`<${Loading} what="its state" />`}
     <h2>Files</h2>
-    <${VolumeFiles} key=${path} name=${database} path=${path} round=${restores.length} />
+    <${VolumeFiles} key=${path} name=${database} path=${path} round=${restores} />
     <h2>Timeline</h2>
-    <${BackupTimeline} key=${restores.length} isAdmin=${isAdmin}
-                       onRestore=${isAdmin && ((/** @type {string} */ at) => setDialog({ at }))} />
+    <${BackupTimeline} key=${restores} isAdmin=${isAdmin}
+                       onRestore=${isAdmin && ((/** @type {string} */ at) => open({ at }))} />
     ${dialog && ("at" in dialog
-      ? html`<${RestoreDialog} name=${database} point=${dialog.at} onDone=${onDone} onClose=${onClose} />`
-      : html`<${MoveDialog} volume=${volume} onClose=${onClose} />`)}`;
+      ? html`<${RestoreDialog} name=${database} point=${dialog.at} onDone=${onRestored} onClose=${onClose} />`
+      : html`<${MoveDialog} volume=${volume} onDone=${setDone} onClose=${onClose} />`)}`;
 }

@@ -5,7 +5,7 @@ import { formatBytes } from "./values.js";
 
 /**
  * @typedef {{ id: string, host: string, directory: string, lag_ms: number, is_silent: boolean, address?: string,
- *             problem?: string }} Host
+ *             problem?: string, application?: { state: string } }} Host
  * @typedef {{ time: string, host: string, directory: string, exit_code: number, cause: string }} Exit
  * @typedef {{ name: string, id: string, error?: string, files: number, bytes: number, max_bytes: number | null,
  *             is_importing: boolean, is_move_requested: boolean, owner: Host | null, standbys: Host[], exits?: Exit[],

@@ -1,9 +1,10 @@
 // The applications on all volumes, from GET /v1/volumes.
 import { useState } from "./preact_hooks.js";
 import { addressIn } from "./chosen_database.js";
+import { Done } from "./databases.js";
 import { timeText, useLeaderList } from "./leader_list.js";
 import { html } from "./ui.js";
-import { MoveDialog } from "./volume_dialogs.js";
+import { MoveDialog } from "./volume_move.js";
 import { addressOf, canMove, hostName, Remarks, sizeText, VolumeState } from "./volume_state.js";
 
 /** @import { Host, Volume } from "./volume_state.js" */
@@ -42,12 +43,18 @@ const isUnused = ({ error, owner, standbys }) => Number(!error && !owner && stan
 export function Volumes() {
   const { list, isStale } = useLeaderList("/v1/volumes");
   const [movingId, setMovingId] = useState(null);
+  const [done, setDone] = useState(null);
   /** @type {Volume[]} */
   const volumes = [...list?.volumes ?? []].sort((left, right) => isUnused(left) - isUnused(right));
   if (volumes.length === 0) return null;
   const moving = volumes.find(({ id, error }) => id === movingId && !error);
+  const move = (/** @type {string} */ id) => {
+    setDone(null);
+    setMovingId(id);
+  };
   return html`
     <h2>Applications</h2>
+    ${done && html`<${Done} ...${done} />`}
     ${isStale && html`<p class="quiet" role="status">The cluster does not respond, so this list is out of date.</p>`}
     <div class="scroll mounts" role="region" aria-label="Volumes" tabindex="0">
       <table>
@@ -60,7 +67,7 @@ export function Volumes() {
         </thead>
         <tbody>
           ${volumes.map((volume) => html`
-            <${VolumeRow} key=${volume.id} volume=${volume} isStale=${isStale} onMove=${() => setMovingId(volume.id)} />`)}
+            <${VolumeRow} key=${volume.id} volume=${volume} isStale=${isStale} onMove=${() => move(volume.id)} />`)}
         </tbody>
       </table>
     </div>
@@ -68,5 +75,5 @@ export function Volumes() {
     ${list.next && html`
       <p class="quiet">These are the first ${volumes.length}. <code>quorate volume list</code> lists all.</p>`}
     <h2>Cluster</h2>
-    ${moving && html`<${MoveDialog} volume=${moving} onClose=${() => setMovingId(null)} />`}`;
+    ${moving && html`<${MoveDialog} volume=${moving} onDone=${setDone} onClose=${() => setMovingId(null)} />`}`;
 }

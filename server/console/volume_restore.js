@@ -1,29 +1,8 @@
-// Moves a volume to another host, or takes it back to a point of the backup.
+// Takes a volume back to a point of the backup.
 import { request } from "./api.js";
 import { FormDialog, html } from "./ui.js";
 
-/**
- * @import { Outcome } from "./databases.js"
- * @import { Volume } from "./volume_state.js"
- */
-
-/** @param {{volume: Volume, onClose: () => void}} properties */
-export function MoveDialog({ volume: { name, owner, standbys }, onClose }) {
-  /** @type {(signal: AbortSignal, fields: FormData) => Promise<void>} */
-  const move = (signal, fields) =>
-    request("POST", `/v1/volumes/${name}/move`, { json: { to: fields.get("to") || undefined }, signal, headers: {} });
-  return html`
-    <${FormDialog} title=${`Move ${name}?`} action="Move" onSubmit=${move} onClose=${onClose}>
-      <p>The application stops on ${owner?.host ?? "its owner"}, and starts on the standby. Its clients wait meanwhile.</p>
-      <label>Standby
-        <select name="to">
-          <option value="">any</option>
-          ${standbys.filter((host) => !host.is_silent).map(({ id, host, directory }) => html`
-            <option key=${id} value=${id}>${host}:${directory}</option>`)}
-        </select>
-      </label>
-    <//>`;
-}
+/** @import { Outcome } from "./databases.js" */
 
 /** @param {{name: string, point: string, onDone: (outcome: Outcome) => void, onClose: () => void}} properties */
 export function RestoreDialog({ name, point, onDone, onClose }) {
