@@ -3,6 +3,7 @@ import { useState } from "./preact_hooks.js";
 import { ReportNotes, ReportProgress, useReport } from "./backup_report.js";
 import { Changes, Counts, countRows, Operation } from "./changes.js";
 import { database } from "./chosen_database.js";
+import { PointPicker } from "./point_picker.js";
 import { FormDialog, html, Note, ProblemBox } from "./ui.js";
 import { formatBytes } from "./values.js";
 
@@ -87,9 +88,8 @@ export function DiffDialog({ from, to, onFork, onClose }) {
   const [query, setQuery] = useState({ from, to, file: "", limit: ROWS_OF_TABLE });
   const { report, problem, step } = useReport("/v1/diff", query);
   const range = report?.all("range")[0];
-  /** @type {(signal: AbortSignal, fields: FormData) => void} */
-  const compare = (_signal, fields) =>
-    setQuery({ ...query, from: String(fields.get("from")).trim(), to: String(fields.get("to")).trim() });
+  const [points, setPoints] = useState({ from, to });
+  const compare = () => setQuery({ ...query, ...points });
   const open = (/** @type {string} */ file) => setQuery({ ...query, file });
   const fork = onFork && range && html`
     <button type="button" onClick=${() => onFork(String(range.from))}>Fork the earlier state…</button>`;
@@ -97,8 +97,10 @@ export function DiffDialog({ from, to, onFork, onClose }) {
     <${FormDialog} title=${`Changes in ${query.file || database}`} size="large" staysOpen others=${fork}
                    onSubmit=${compare} onClose=${onClose}>
       <div class="inline-fields">
-        <label>From (time or index)<input name="from" required defaultValue=${from} autocomplete="off" /></label>
-        <label>To<input name="to" defaultValue=${to} placeholder="now" autocomplete="off" /></label>
+        <${PointPicker} label="From" point=${points.from} isRequired
+                        onChange=${(/** @type {string} */ point) => setPoints({ ...points, from: point })} />
+        <${PointPicker} label="To (empty: now)" point=${points.to}
+                        onChange=${(/** @type {string} */ point) => setPoints({ ...points, to: point })} />
         <button type="submit">Compare</button>
         ${query.file && html`<button type="button" onClick=${() => open("")}>All files</button>`}
       </div>

@@ -1,4 +1,5 @@
 // How the continuous backup and its restore check are doing, from `backup` of GET /v1/cluster.
+import { timeText } from "./changes.js";
 import { html, plural, State } from "./ui.js";
 
 /**
@@ -7,9 +8,6 @@ import { html, plural, State } from "./ui.js";
  * @typedef {{ state: string, detail?: string, complete_at?: string, restore_check: RestoreCheck,
  *             databases?: Restorable }} Backup
  */
-
-/** @param {string} time */
-const timeText = (time) => new Date(time).toLocaleString(undefined, { dateStyle: "medium", timeStyle: "medium" });
 
 /** @param {RestoreCheck} check */
 function checkText(check) {

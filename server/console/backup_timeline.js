@@ -6,6 +6,7 @@ import { ReportNotes, ReportProgress, useReport } from "./backup_report.js";
 import { Counts, Time } from "./changes.js";
 import { database } from "./chosen_database.js";
 import { CreateDialog, Done } from "./databases.js";
+import { pointAt, PointPicker, pointText } from "./point_picker.js";
 import { BACKUP_SETTING } from "./settings.js";
 import { html, Note, plural, ProblemBox, Value } from "./ui.js";
 import { formatBytes } from "./values.js";
@@ -84,9 +85,9 @@ function Slider({ begins, point, onMove, onRelease }) {
   const chosen_s = point.includes("T") && Date.parse(point) / 1000;
   /** @type {(event: {target: HTMLInputElement}) => void} */
   const move = ({ target: { valueAsNumber: time_s } }) =>
-    onMove(time_s === last_s ? "" : new Date(time_s * 1000).toISOString().replace(".000", ""));
+    onMove(time_s === last_s ? "" : pointAt(new Date(time_s * 1000)));
   return html`
-    <input type="range" aria-label="Time" aria-valuetext=${point || "now"} min=${first_s} max=${last_s}
+    <input type="range" aria-label="Time" aria-valuetext=${point ? pointText(point) : "now"} min=${first_s} max=${last_s}
            value=${chosen_s || last_s} onInput=${move} onChange=${onRelease} />
     <p class="ends small quiet"><span>The backup begins on <${Time} time=${begins} /></span><span>now</span></p>`;
 }
@@ -94,8 +95,7 @@ function Slider({ begins, point, onMove, onRelease }) {
 /** @param {{begins?: string, onSearch: (search: Search) => void} & Actions} properties */
 function PointForm({ begins, onSearch, onCompare, onFork, onRestore }) {
   const form = useRef(null);
-  const [typed, setTyped] = useState("");
-  const point = typed.trim();
+  const [point, setPoint] = useState("");
   const submit = () => form.current.requestSubmit();
   const search = (/** @type {Event} */ event) => {
     event.preventDefault();
@@ -104,11 +104,9 @@ function PointForm({ begins, onSearch, onCompare, onFork, onRestore }) {
   };
   return html`
     <form ref=${form} class="card point" onSubmit=${search}>
-      ${begins && html`<${Slider} begins=${begins} point=${point} onMove=${setTyped} onRelease=${submit} />`}
+      ${begins && html`<${Slider} begins=${begins} point=${point} onMove=${setPoint} onRelease=${submit} />`}
       <div class="inline-fields">
-        <label>Point (time or index)
-          <input value=${typed} placeholder="now" autocomplete="off" title="Such as 2026-05-01T12:30:00Z or 4711"
-                 onInput=${(/** @type {{target: HTMLInputElement}} */ event) => setTyped(event.target.value)} /></label>
+        <${PointPicker} label="Point" point=${point} onChange=${setPoint} />
         <button type="button" disabled=${!point} onClick=${() => onCompare(point, "")}>Compare with now</button>
         ${onFork && html`<button type="button" disabled=${!point} onClick=${() => onFork(point)}>Fork…</button>`}
         ${onRestore && html`

@@ -11,10 +11,13 @@ import { isSame, valueText } from "./values.js";
  */
 
 const OPERATIONS = { insert: "inserted", update: "updated", delete: "deleted" };
-const TIME = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "medium" });
+const TIME = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "long" });
+
+/** @type {(time: string) => string} In local time, with its zone. */
+export const timeText = (time) => TIME.format(new Date(time));
 
 /** @param {{time: string}} properties */
-export const Time = ({ time }) => html`<time datetime=${time} title=${time}>${TIME.format(new Date(time))}</time>`;
+export const Time = ({ time }) => html`<time datetime=${time} title=${time}>${timeText(time)}</time>`;
 
 /** @type {(key: Row) => string} */
 export const keyText = (key) => Object.entries(key).map(([name, value]) => `${name} ${valueText(value)}`).join(", ");

@@ -2,9 +2,11 @@
 import { useState } from "./preact_hooks.js";
 import { get, pause, request } from "./api.js";
 import { Restorability } from "./backup_state.js";
+import { Time } from "./changes.js";
 import { addressIn, database as chosen, MAIN, NAME_PATTERN } from "./chosen_database.js";
 import { useLeaderList } from "./leader_list.js";
 import { Owner, OwnerWarning, readOwnership, useOwnerships } from "./owner.js";
+import { pointJson, PointPicker } from "./point_picker.js";
 import { FormDialog, html, Loading, Note, ProblemBox, useLoaded } from "./ui.js";
 import { formatBytes } from "./values.js";
 
@@ -56,13 +58,14 @@ async function search(text, after, signal) {
  * @param {{source?: {name: string, bytes?: number}, point?: string, onDone: (outcome: Outcome) => void,
  *          onClose: () => void}} properties
  */
-export function CreateDialog({ source, point, onDone, onClose }) {
+export function CreateDialog({ source, point = "", onDone, onClose }) {
+  const [at, setAt] = useState(point);
   /** @type {(signal: AbortSignal, fields: FormData) => Promise<void>} */
   const create = async (signal, fields) => {
-    const [name, at, limit] = ["name", "at", "limit"].map((field) => String(fields.get(field) ?? "").trim());
+    const [name, limit] = ["name", "limit"].map((field) => String(fields.get(field) ?? "").trim());
     const json = {
       from: source?.name,
-      at: /^\d+$/.test(at) ? Number(at) : at || undefined,
+      at: pointJson(at),
       max_bytes: limit ? Number(limit) * MIB : undefined,
     };
     await request("PUT", pathOf(name), { json, signal, headers: {} });
@@ -76,10 +79,7 @@ export function CreateDialog({ source, point, onDone, onClose }) {
       <label>Name
         <input name="name" required pattern=${NAME_PATTERN} maxlength="128" autocomplete="off" autocapitalize="none"
                spellcheck=${false} title="Letters, digits, '.', '_' and '-'" /></label>
-      ${source && html`
-        <label>As of a time or an index, from the backup (empty: now)
-          <input name="at" defaultValue=${point} placeholder="2026-05-01T12:30:00Z" autocomplete="off"
-                 spellcheck=${false} /></label>`}
+      ${source && html`<${PointPicker} label="As of (empty: now)" point=${at} onChange=${setAt} />`}
       <label>Size limit in MiB (empty: none)<input name="limit" type="number" min="1" max="1000000000" /></label>
       <p class="small quiet">Only admins can use it, until you give users a role in it.</p>
     <//>`;
@@ -116,7 +116,6 @@ export const Done = ({ message, name }) => html`
 function Line({ database, ownership, backup, isStale, onChange }) {
   const { name, bytes, disk_bytes, max_bytes, created_at } = database;
   const kind = database.is_volume ? "volume" : ownership?.place && "mounted";
-  const created = created_at && new Date(created_at).toLocaleString("en", { dateStyle: "medium", timeStyle: "short" });
   return html`
     <tr>
       <th scope="row">
@@ -129,7 +128,7 @@ function Line({ database, ownership, backup, isStale, onChange }) {
       <td class="is-number">${max_bytes === null ? "" : formatBytes(max_bytes)}</td>
       <td class="is-number">${disk_bytes ? formatBytes(disk_bytes) : ""}</td>
       ${backup && html`<td><${Restorability} backup=${backup} name=${name} isStale=${isStale} /></td>`}
-      <td>${created}</td>
+      <td>${created_at && html`<${Time} time=${created_at} />`}</td>
       ${onChange && html`
         <td class="edit">
           <button type="button" aria-label=${`Fork ${name}`}

@@ -1,6 +1,7 @@
 // The page on which an admin sees how the database's webhooks are doing, and creates, edits and deletes them.
 import { useEffect, useState } from "./preact_hooks.js";
 import { get, Problem, request } from "./api.js";
+import { timeText } from "./changes.js";
 import { hasHistory, readSettings } from "./history_settings.js";
 import { useRefreshed } from "./live.js";
 import { FormDialog, html, Loading, Note, plural, ProblemBox, State, useLoaded } from "./ui.js";
@@ -104,7 +105,7 @@ function WebhookDialog({ webhook, onSaved, onClose }) {
 /** @param {{webhook: Webhook, isStale?: boolean, onEdit: () => void, onDelete: () => void}} properties */
 function WebhookCard({ webhook, isStale, onEdit, onDelete }) {
   const { name, url, tables, position, state, last_error, failing_since, attempts } = webhook;
-  const since = failing_since && `Failing since ${new Date(failing_since).toLocaleString("en")}`;
+  const since = failing_since && `Failing since ${timeText(failing_since)}`;
   return html`
     <section class="card webhook" aria-label=${`Webhook ${name}`}>
       <h2>${name} <span class="small"><${State} tone=${LOOKS[state]} isStale=${isStale}>${state}<//></span></h2>

@@ -102,10 +102,10 @@ def test_lost_rows_are_found_compared_and_forked(server: Server, open_in: Any) -
 
     page.press(f"Show commit {mistake}")
     wait_in(page, "dialog tr", "deleted", str(LARGE), HOSTILE)
-    page.fill("To", "yesterday?")
+    page.fill("To (empty: now): index", "1")
     page.press("Compare")
     page.wait("document.querySelector('dialog [role=alert]') && !document.querySelector('dialog table')")
-    page.fill("To", str(last))
+    page.fill("To (empty: now): index", str(last))
     page.press("Compare")
     wait_in(page, "dialog tr", "updated", "tea", "rum 24")
     page.press("Fork the earlier state")
