@@ -93,8 +93,9 @@ export function Application({ session: { isAdmin }, address }) {
     <${VolumeFiles} key=${path} name=${database} path=${path} round=${restores} />
     <h2>Timeline</h2>
     <${BackupTimeline} key=${restores} isAdmin=${isAdmin}
-                       onRestore=${isAdmin && ((/** @type {string} */ at) => open({ at }))} />
+                       onRestore=${isAdmin && ((/** @type {string} */ at, /** @type {number} */ commit) => open({ at, commit }))} />
     ${dialog && ("at" in dialog
-      ? html`<${RestoreDialog} name=${database} point=${dialog.at} onDone=${onRestored} onClose=${onClose} />`
+      ? html`<${RestoreDialog} name=${database} point=${dialog.at} commit=${dialog.commit}
+                               onDone=${onRestored} onClose=${onClose} />`
       : html`<${MoveDialog} volume=${volume} onDone=${setDone} onClose=${onClose} />`)}`;
 }

@@ -15,8 +15,8 @@ import { formatBytes } from "./values.js";
  * @import { DiffCounts } from "./backup_diff.js"
  * @typedef {{index: number, time: string, writers: string[], bytes: number, text: string, tables?: DiffCounts[],
  *            files?: {path: string, change: string}[], is_itemized: boolean}} Commit
- * @typedef {{onCompare: (from: string, to: string) => void, onFork: false | ((at: string) => void),
- *            onRestore?: (at: string) => void}} Actions
+ * @typedef {{onCompare: (from: string, to: string) => void, onFork: false | Choose, onRestore?: false | Choose}} Actions
+ * @typedef {(at: string, commit?: number) => void} Choose `commit` is given if `at` is the point before it.
  * @typedef {{to: string, table: string, deleted: boolean}} Search
  */
 
@@ -39,6 +39,7 @@ function Touched({ commit: { text, is_itemized, tables = [], files = [] } }) {
 /** @param {{commit: Commit} & Actions} properties */
 function Line({ commit, onCompare, onFork, onRestore }) {
   const at = String(commit.index);
+  const before = String(commit.index - 1);
   return html`
     <tr>
       <td>${commit.time && html`<${Time} time=${commit.time} />`}</td>
@@ -48,15 +49,15 @@ function Line({ commit, onCompare, onFork, onRestore }) {
       <td class="is-number">${at}</td>
       <td class="edit">
         <button type="button" aria-label=${`Show commit ${at}`}
-                onClick=${() => onCompare(String(commit.index - 1), at)}>Show</button>
+                onClick=${() => onCompare(before, at)}>Show</button>
         <button type="button" aria-label=${`Compare ${at} with now`} title="Compare the state after this commit with now"
                 onClick=${() => onCompare(at, "")}>Compare</button>
         ${onFork && html`
-          <button type="button" aria-label=${`Fork at ${at}`} title="Fork the state after this commit"
-                  onClick=${() => onFork(at)}>Fork…</button>`}
+          <button type="button" aria-label=${`Fork at ${at}`} title="Fork the state before or after this commit"
+                  onClick=${() => onFork(before, commit.index)}>Fork…</button>`}
         ${onRestore && html`
-          <button type="button" aria-label=${`Restore to ${at}`} title="Go back to the state after this commit"
-                  onClick=${() => onRestore(at)}>Restore…</button>`}
+          <button type="button" aria-label=${`Restore to before this commit, ${at}`}
+                  onClick=${() => onRestore(before, commit.index)}>Restore to before this…</button>`}
       </td>
     </tr>`;
 }
@@ -121,7 +122,7 @@ function PointForm({ begins, onSearch, onCompare, onFork, onRestore }) {
 
 /**
  * `onUnreadable` learns whether reading the latest commits has failed.
- * @param {{isAdmin: boolean, onRestore?: (at: string) => void, onUnreadable?: (hasFailed: boolean) => void}} properties
+ * @param {{isAdmin: boolean, onRestore?: false | Choose, onUnreadable?: (hasFailed: boolean) => void}} properties
  */
 export function BackupTimeline({ isAdmin, onRestore, onUnreadable }) {
   // The query of each page up to the one that is shown. One commit more than a page tells where the next begins.
@@ -140,7 +141,9 @@ export function BackupTimeline({ isAdmin, onRestore, onUnreadable }) {
   const older = commits[PAGE_COMMITS];
   /** @type {Actions} */
   const actions = {
-    onCompare: (from, to) => setDialog({ from, to }), onFork: isAdmin && ((at) => setDialog({ at })), onRestore,
+    onCompare: (from, to) => setDialog({ from, to }),
+    onFork: isAdmin && ((at, commit) => setDialog({ at, commit })),
+    onRestore,
   };
   const close = () => setDialog(null);
   if (problem?.code === "precondition_failed" && !begins.current) return html`
@@ -165,5 +168,6 @@ export function BackupTimeline({ isAdmin, onRestore, onUnreadable }) {
     </div>
     ${dialog?.from && html`<${DiffDialog} ...${dialog} onFork=${actions.onFork} onClose=${close} />`}
     ${dialog?.at && html`
-      <${CreateDialog} source=${{ name: database }} point=${dialog.at} onDone=${setDone} onClose=${close} />`}`;
+      <${CreateDialog} source=${{ name: database }} point=${dialog.at} commit=${dialog.commit} onDone=${setDone}
+                       onClose=${close} />`}`;
 }

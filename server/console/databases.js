@@ -6,7 +6,7 @@ import { Time } from "./changes.js";
 import { addressIn, database as chosen, MAIN, NAME_PATTERN } from "./chosen_database.js";
 import { useLeaderList } from "./leader_list.js";
 import { Owner, OwnerWarning, readOwnership, useOwnerships } from "./owner.js";
-import { pointJson, PointPicker } from "./point_picker.js";
+import { pointJson, PointPicker, SideOfCommit } from "./point_picker.js";
 import { FormDialog, html, Loading, Note, ProblemBox, useLoaded } from "./ui.js";
 import { formatBytes } from "./values.js";
 
@@ -54,11 +54,12 @@ async function search(text, after, signal) {
 }
 
 /**
- * Creates an empty database, or a fork of `source`, as of `point` at first.
- * @param {{source?: {name: string, bytes?: number}, point?: string, onDone: (outcome: Outcome) => void,
- *          onClose: () => void}} properties
+ * Creates an empty database, or a fork of `source`, as of `point` at first. With `commit`, the user chooses only
+ * between the states before and after it.
+ * @param {{source?: {name: string, bytes?: number}, point?: string, commit?: number,
+ *          onDone: (outcome: Outcome) => void, onClose: () => void}} properties
  */
-export function CreateDialog({ source, point = "", onDone, onClose }) {
+export function CreateDialog({ source, point = "", commit, onDone, onClose }) {
   const [at, setAt] = useState(point);
   /** @type {(signal: AbortSignal, fields: FormData) => Promise<void>} */
   const create = async (signal, fields) => {
@@ -79,7 +80,8 @@ export function CreateDialog({ source, point = "", onDone, onClose }) {
       <label>Name
         <input name="name" required pattern=${NAME_PATTERN} maxlength="128" autocomplete="off" autocapitalize="none"
                spellcheck=${false} title="Letters, digits, '.', '_' and '-'" /></label>
-      ${source && html`<${PointPicker} label="As of (empty: now)" point=${at} onChange=${setAt} />`}
+      ${commit ? html`<${SideOfCommit} commit=${commit} point=${at} onChange=${setAt} />`
+               : source && html`<${PointPicker} label="As of (empty: now)" point=${at} onChange=${setAt} />`}
       <label>Size limit in MiB (empty: none)<input name="limit" type="number" min="1" max="1000000000" /></label>
       <p class="small quiet">Only admins can use it, until you give users a role in it.</p>
     <//>`;

@@ -50,3 +50,15 @@ export function PointPicker({ label, point, isRequired, onChange }) {
                onChange(isIndex(target.value) ? target.value : "")} />
     </fieldset>`;
 }
+
+/**
+ * Chooses between the states on both sides of a commit.
+ * @param {{commit: number, point: string, onChange: (point: string) => void}} properties
+ */
+export const SideOfCommit = ({ commit, point, onChange }) => html`
+  <fieldset>
+    <legend>The state</legend>
+    ${[["before", commit - 1, "without"], ["after", commit, "with"]].map(([side, index, word]) => html`
+      <label><input type="radio" name="side" checked=${point === String(index)} onChange=${() => onChange(String(index))} />
+        ${` ${side} commit ${commit}, ${word} its changes`}</label>`)}
+  </fieldset>`;

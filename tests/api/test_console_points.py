@@ -52,3 +52,26 @@ def test_the_time_of_the_timeline_is_the_time_of_the_picker(server, open_in, vol
     page.press("Restore")
     page.wait_text(f"Restored {volume} to {shown}")
     assert files_in(server, volume) == ["lost"]
+
+
+def press_in_deletion(page, text):
+    page.wait(row_with("delete"))
+    page.evaluate(f"[...{row_with('delete')}.querySelectorAll('button')]"
+                  f".find((each) => each.innerText.startsWith('{text}')).click()")
+
+
+def test_the_row_of_a_deletion_leads_to_the_state_before_it(server, open_in, volume):  # noqa: F811
+    page = open_in(volume, "application")
+    for side, files in ("before", ["lost"]), ("after", []):
+        press_in_deletion(page, "Fork")
+        page.fill("Name", f"{volume}-{side}")
+        if side == "after":
+            page.choose("after commit", None)
+        page.press("Fork")
+        page.wait_text(f"Created {volume}-{side}.")
+        assert files_in(server, f"{volume}-{side}") == files
+    press_in_deletion(page, "Restore")
+    page.fill("Type", volume)
+    page.press("Restore")
+    page.wait_text(f"Restored {volume}")
+    assert files_in(server, volume) == ["lost"]

@@ -70,7 +70,8 @@ def test_an_application_is_browsed_moved_and_restored(cluster, name, host, stand
     wait_row(page, "Hosts", "standby", str(first.path))
     wait_row(page, "Last exits", "The command has exited with 3.")
 
-    page.press("Restore to ")
+    page.press("Restore to before this")
+    page.choose("after commit", None)
     page.fill("Type", name)
     keep_picture(page, "restore")
     page.press("Restore")
