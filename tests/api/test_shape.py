@@ -231,3 +231,11 @@ def test_rights_apply_also_to_those_who_wait_and_nobody_holds_up_a_shutdown(own)
 ])
 def test_no_parameter_is_ignored(db, query, cause):
     assert cause in assert_problem(db.get("/v1/shape?" + query), 400, "malformed_request")["detail"]
+
+
+def test_an_integer_that_the_client_would_round_is_refused(db):
+    shape = Shape(db, "todos").synced()
+    db.must_write(f"INSERT INTO todos VALUES ({2**53 + 1}, 'a', 0)")
+    assert shape.get().status_code == shape.listen().status_code == 409
+    assert "BIGINT" in assert_problem(Shape(db, "todos").get(), 400, "malformed_request")["detail"]
+    assert Shape(db, "todos", where="id < 9").synced().rows == {}

@@ -30,10 +30,14 @@ class InitialRowsBody final : public CountedBody {
   // Appends the next rows. Returns true if they were the last.
   boost::asio::awaitable<Result<bool>> read() {
     const auto render = [this](const CurrentRows::Part& part, std::string& out) {
-      for (const RowImage& row : part.rows) messages_.initial_row(out, row);
+      for (const RowImage& row : part.rows) {
+        if (exact_) exact_ = check_exact(shape_, row);
+        if (exact_) messages_.initial_row(out, row);
+      }
     };
     const Result<void> appended = co_await rows_->append_next(text(), render);
     if (!appended) co_return fail(appended);
+    if (!exact_) co_return fail(exact_);
     if (!rows_->is_done()) co_return false;
     messages_.snapshot_end(text().own, rows_->index());
     messages_.up_to_date(text().own, rows_->index());
@@ -51,6 +55,7 @@ class InitialRowsBody final : public CountedBody {
   const Shape shape_;
   const std::unique_ptr<CurrentRows> rows_;
   ShapeMessages messages_{shape_, false};
+  Result<void> exact_;
 };
 
 // 409, which tells the client to drop its rows and begin again.

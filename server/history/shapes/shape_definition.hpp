@@ -38,6 +38,9 @@ Result<Shape> define_shape(const ShapeRequest& request, const TableDescription& 
 // Selects all columns of `shape.table` from the shape's rows.
 Query shape_query(const Shape& shape);
 
+// Returns malformed_request if the client would round an integer of this row.
+Result<void> check_exact(const Shape& shape, const RowImage& row);
+
 // Returns the handle for a client that begins at this index. Whatever ends a handle happens at a
 // later index, so none comes back. It is never `expired`, which the client would refuse.
 std::string make_handle(std::string_view digest, std::uint64_t index, std::string_view expired);

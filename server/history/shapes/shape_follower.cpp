@@ -105,6 +105,9 @@ bool ShapeFollower::consider(const HistoryTable& table, RowImages& images) {
   const auto first_other =
       std::ranges::mismatch(columns, table.columns, {}, &HistoryColumn::name, &HistoryColumn::name);
   fits_ = is_bound_ = first_other.in1 == columns.end() && (is_bound_ || shape_.where.bind(table));
+  // The client starts over, and learns the reason from the initial rows.
+  if (fits_ && !images.after.empty() && !check_exact(shape_, images.after))
+    fits_ = !shape_.where.holds_for(images.after);
   for (RowImage* const image : {&images.before, &images.after}) {
     if (!fits_ || is_looking_ahead_ || image->empty() || !shape_.where.holds_for(*image))
       image->clear();
