@@ -4,6 +4,7 @@
 
 #include "engines/postgres/postgres_engine.hpp"
 #include "engines/postgres/postgres_error.hpp"
+#include "engines/postgres/postgres_rewrites.hpp"
 #include "engines/postgres/postgres_transaction.hpp"
 #include "engines/postgres/postgres_values.hpp"
 
@@ -28,12 +29,14 @@ const std::string kDurably =
     "FROM set_config('synchronous_commit', CASE current_setting('synchronous_commit') "
     "WHEN 'remote_apply' THEN 'remote_apply' "
     "ELSE coalesce($3, nullif(current_setting('synchronous_commit'), 'off'), 'on') END, true)";
-const std::string kMark =
-    "INSERT INTO _cluster_commits (session, number) SELECT $1::bigint, $2::bigint " + kDurably;
+// If a table was rewritten, the NULL fails the transaction.
+const std::string kMarkSession =
+    "INSERT INTO _cluster_commits (session, number) SELECT CASE WHEN NOT " +
+    std::string(kMetRewrittenTable) + " THEN $1::bigint END, ";
+const std::string kMark = kMarkSession + "$2::bigint " + kDurably;
 // Shards may be added at any time. The NULL then fails the transaction before any server commits.
 const std::string kMarkUnlessSharded =
-    "INSERT INTO _cluster_commits (session, number) SELECT $1::bigint, CASE WHEN NOT " +
-    std::string(kHasShards) + " THEN $2::bigint END " + kDurably;
+    kMarkSession + "CASE WHEN NOT " + std::string(kHasShards) + " THEN $2::bigint END " + kDurably;
 // $2 is the key's claim.
 const std::string kFind =
     "SELECT key = $1, outcome FROM _cluster_keys WHERE key IN ($1, $2) AND expires > now()";
@@ -60,9 +63,10 @@ Value synchronous_commit_for(std::optional<ConsistencyMode> mode) {
   return std::string(*mode == ConsistencyMode::dual_write ? "remote_apply" : "on");
 }
 
-bool has_met_shards(const Error& error) {
+bool is_null_in_mark(const Error& error, const std::string& column) {
   return error.constraint && error.constraint->kind == "not_null" &&
-         error.constraint->table == "_cluster_commits";
+         error.constraint->table == "_cluster_commits" &&
+         error.constraint->columns == std::vector{column};
 }
 
 Error piecemeal_failure(const Error& cause) {
@@ -237,7 +241,10 @@ Result<void> PostgresEngine::end_commit(Result<void> done) {
     const Result<bool> happened = was_committed();
     if (!happened) return fail(happened);
     if (!*happened) return fail(done ? Error{.code = ErrorCode::overloaded} : done.error());
-  } else if (!done && has_met_shards(done.error())) {
+  } else if (!done && is_null_in_mark(done.error(), "session")) {
+    must_run_again_ = true;
+    return fail(rewritten_table());
+  } else if (!done && is_null_in_mark(done.error(), "number")) {
     service_.has_shards = true;
     must_run_again_ = true;
     return fail(ErrorCode::overloaded, "The database has just got shards. Retry.");

@@ -9,6 +9,7 @@
 #include "engines/common/query_parts.hpp"
 #include "engines/common/result_budget.hpp"
 #include "engines/common/whole_result.hpp"
+#include "engines/postgres/postgres_rewrites.hpp"
 #include "engines/postgres/postgres_text.hpp"
 #include "engines/postgres/postgres_values.hpp"
 
@@ -207,11 +208,21 @@ Result<QueryResult> PostgresReader::run_parts(const std::shared_ptr<PostgresConn
                                               const Query& query) const {
   if (query.others.empty()) return run(connection, query);
   constexpr const char* kBegin = "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY";
-  if (auto begun = connection->send_begin(kBegin); !begun) return fail(begun);
-  Result<QueryResult> result =
-      query_parts(query, [&](const Query& each) { return run(connection, each, true); });
-  // Also ends the transaction.
-  if (auto ended = connection->settle(); !ended) return fail(ended);
+  static const std::string kAsk = "SELECT WHERE " + std::string(kMetRewrittenTable);
+  constexpr int kMostAttempts = 3;
+  Result<QueryResult> result;
+  bool is_outdated = true;
+  for (int i = 0; i < kMostAttempts && is_outdated; ++i) {
+    if (auto begun = connection->send_begin(kBegin); !begun) return fail(begun);
+    result = query_parts(query, [&](const Query& each) { return run(connection, each, true); });
+    is_outdated = false;
+    const auto note = [&is_outdated](const PGresult*) { is_outdated = true; };
+    if (Result<void> asked = result ? connection->run(kAsk, {}, {}, note) : Result<void>(); !asked)
+      result = fail(asked);
+    // Also ends the transaction.
+    if (auto ended = connection->settle(); !ended) return fail(ended);
+  }
+  if (is_outdated) result = fail(rewritten_table());
   connection->unlock();
   return result;
 }

@@ -91,3 +91,21 @@ def test_locks_end_with_their_request(two):  # noqa: F811
         holders = psql(locks.replace("count(*)", "pid")).split()
         assert wait_until(lambda: psql(locks) == "0\n", 30), f"a session still holds the lock of: {lock}"
         assert set(holders) <= set(psql("SELECT pid FROM pg_stat_activity").split()), "it ended only with its session"
+
+
+@pytest.mark.parametrize("way", ["write", "queries"])
+def test_a_table_that_is_rewritten_meanwhile_does_not_look_empty(two, way):  # noqa: F811
+    one, other = two
+    one.must_write(f"CREATE TABLE stock_{way} (a INTEGER)", f"INSERT INTO stock_{way} VALUES (1)",
+                   f"CREATE TABLE notes_{way} (a INTEGER)")
+    count = f"SELECT count(*) FROM stock_{way}"
+    migration = threading.Thread(target=one.must_write, args=[
+        f"ALTER TABLE stock_{way} ALTER COLUMN a TYPE BIGINT", "SELECT pg_sleep(1)"])
+    migration.start()
+    assert wait_until(lambda: one.rows("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'") != [[0]], 9)
+    if way == "write":
+        results = other.must_write(count, f"INSERT INTO notes_{way} VALUES (2)")["results"]
+    else:
+        results = one.post("/v1/queries", {"queries": [{"sql": count}] * 2}).json()["results"]
+    migration.join()
+    assert results[0]["rows"] == [[1]]
