@@ -27,15 +27,18 @@ struct MountFlags : ServerFlags {
   bool is_exclusive = false;
   bool is_read_only = false;
   bool has_linearizable_reads = false;
+  bool has_stale_reads = false;
 };
 
 int run_mount_command(MountFlags& flags) {
-  mount::MountOptions options{.directory = flags.directory,
-                              .cache = flags.cache,
-                              .has_linearizable_reads = flags.has_linearizable_reads,
-                              .databases = {flags.databases.begin(), flags.databases.end()},
-                              .lease = fuse::Millis(flags.lease_ms),
-                              .command = flags.command};
+  mount::MountOptions options{
+      .directory = flags.directory,
+      .cache = flags.cache,
+      .has_linearizable_reads =
+          flags.has_linearizable_reads || !(flags.has_stale_reads || flags.is_exclusive),
+      .databases = {flags.databases.begin(), flags.databases.end()},
+      .lease = fuse::Millis(flags.lease_ms),
+      .command = flags.command};
   if (flags.is_exclusive) options.mode = mount::MountMode::exclusive;
   if (flags.is_read_only) options.mode = mount::MountMode::read_only;
   for (const std::string& name : options.databases) {
@@ -60,9 +63,16 @@ void add_mount_modes(CLI::App& command, MountFlags& flags) {
       "Wait until no other mount owns the databases, and then be their only writer.");
   command.add_flag("--read-only", flags.is_read_only, "Follow the databases, and refuse writes.")
       ->excludes(exclusive);
-  command.add_flag("--linearizable", flags.has_linearizable_reads,
-                   "Make each read transaction wait until the leader confirms that the replica is "
-                   "current. Reads that overlap within one process may share a confirmation.");
+  CLI::Option* const linearizable = command.add_flag(
+      "--linearizable", flags.has_linearizable_reads,
+      "Make each read transaction wait until the leader confirms that the replica is current. That "
+      "is the default, except with --exclusive, whose replica has every write.");
+  command
+      .add_flag(
+          "--stale-reads", flags.has_stale_reads,
+          "Read without asking the leader. That is faster, and works without a leader, but may "
+          "miss the latest writes of other hosts.")
+      ->excludes(linearizable);
   command
       .add_option("--lease-ms", flags.lease_ms,
                   "With --exclusive: a standby takes over after this much silence. A mount that "

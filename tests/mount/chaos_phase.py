@@ -59,7 +59,7 @@ class Phase:
         if self.is_exclusive:
             kinds = [(mode, "--exclusive", "--database", self.name, "--lease-ms", lease) for lease in LEASES_MS]
         else:
-            kinds = [(mode,), ("linearizable", "--linearizable")]
+            kinds = [(mode, "--stale-reads"), ("linearizable",)]
         self.hosts = [MountHost(cluster, self.folder, name, self.name, *kind)
                       for name, kind in zip(HOSTS, kinds, strict=True)]
         self.sql_journal = Journal(self.folder / "sql.journal")

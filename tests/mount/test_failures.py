@@ -70,7 +70,7 @@ def test_a_killed_leader_gives_the_application_no_error(cluster, name, mount, co
 
 
 def test_a_commit_waits_for_a_majority_while_reads_and_checkpoints_go_on(cluster, name, mount, connect):
-    host = mount()
+    host = mount("--stale-reads")
     writer, reader = connect(host / name), connect(host / name)
     reader.run("CREATE TABLE t (a)")
     with without_majority(cluster):
@@ -85,7 +85,7 @@ def test_a_commit_waits_for_a_majority_while_reads_and_checkpoints_go_on(cluster
 
 
 def test_a_linearizable_read_sees_other_writers_at_once_and_needs_a_leader(cluster, name, mount, connect):
-    writer, reader = connect(mount() / name), connect(mount("--linearizable", "--read-only") / name)
+    writer, reader = connect(mount() / name), connect(mount("--read-only") / name)
     writer.run("CREATE TABLE t (a)")
     for count in range(1, 40):
         if count % 2:

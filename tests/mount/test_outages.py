@@ -71,7 +71,7 @@ def test_a_failover_needs_no_dns(cluster, name, mount, dns, tmp_path):
 
 def test_a_lookup_in_an_outage_blocks_no_connection(cluster, name, mount, connect):
     quorate(cluster, "db", "create", "unopened")
-    host = mount()
+    host = mount("--stale-reads")
     connect(host / name).run("CREATE TABLE t (a)", "INSERT INTO t VALUES (7)")
     with contextlib.ExitStack() as outage:
         for node in cluster:
