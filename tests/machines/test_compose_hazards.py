@@ -106,7 +106,7 @@ socketserver.UnixStreamServer("/run/other.sock", Handler).serve_forever()""")
 def test_with_sync_response_a_macvlan_network_is_refused(stopped):
     stopped.define("networks: [lan]", "networks: {lan: {driver: macvlan, driver_opts: {parent: eth0}}}")
     stopped.shell(CREATE)
-    assert "on the macvlan network kind_lan" in stopped.refusal(f"{stopped.host} --sync response --port 81:80")
+    assert "on the macvlan network kind_lan" in stopped.refusal(f"{stopped.host} --sync response --port 0.0.0.0:81:80")
 
 
 @pytest.mark.parametrize("is_oldest", [True, False], ids=["oldest", "newest"])

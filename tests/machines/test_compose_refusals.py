@@ -207,7 +207,7 @@ def test_a_failed_health_check_restarts_the_project_and_anonymous_volumes_may_be
 
 
 def test_with_sync_response_a_published_port_is_refused(lab, machine):
-    machine.run(f"{RUN} --sync response --port 81:80")
+    machine.run(f"{RUN} --sync response --port 0.0.0.0:81:80")
     machine.wait_for("! quorate status >status && grep 'past the relay' status")
     machine.run(f"[ -z \"$(docker ps -q)\" ]; echo PORT=127.0.0.1:80 >{DIRECTORY}/.env")
     machine.wait_for("curl -fsS -d relayed http://10.0.0.50:81/cgi-bin/upload")

@@ -157,7 +157,7 @@ def test_buffers_and_connections_are_bounded(host, ports):
 
 def test_the_proxy_protocol_names_clients_of_both_families(host, make_ports):
     ports = make_ports("::1")
-    host(*ports.flags(""), "--proxy-protocol")
+    host(*ports.flags("[::]:"), "--proxy-protocol")
     for family, address in (("TCP4", "127.0.0.1"), ("TCP6", "::1")):
         client, served = ports.connect(address)
         send_all(client, b"request")
@@ -223,8 +223,8 @@ def test_only_the_owner_listens(cluster, name, host, standby, ports):
         ports.dial("::1").recv(1)
 
 
-@pytest.mark.parametrize(("address", "flags", "warns"), [("", [], True), ("127.0.0.1:", [], False),
-                                                          ("", ["--proxy-protocol"], False)])
+@pytest.mark.parametrize(("address", "flags", "warns"), [("[::]:", [], True), ("127.0.0.1:", [], False),
+                                                          ("[::]:", ["--proxy-protocol"], False)])
 def test_the_log_warns_that_clients_come_from_loopback(cluster, host, address, flags, warns):
     public, private = free_ports(cluster)
     owner = host("--port", f"{address}{public}:{private}", *flags)

@@ -61,9 +61,10 @@ def test_a_local_pattern_with_the_directory_is_refused(host, tmp_path):
 @pytest.mark.parametrize(("flags", "message"), [
     ("--sync response", "requires --port"),
     ("--restart", "require a command, or --compose"),
-    ("--port 8080", "is not [HOST:]PUBLIC:PRIVATE"),
-    ("--port 127.0.0.1:8080:70000", "is not [HOST:]PUBLIC:PRIVATE"),
-    ("--port ::1:8080:8081", "is not [HOST:]PUBLIC:PRIVATE"),
+    ("--port 8080:8081", "is not HOST:PUBLIC:PRIVATE"),
+    ("--port 8080", "is not HOST:PUBLIC:PRIVATE"),
+    ("--port 127.0.0.1:8080:70000", "is not HOST:PUBLIC:PRIVATE"),
+    ("--port ::1:8080:8081", "is not HOST:PUBLIC:PRIVATE"),
     ("--port 127.0.0.1:8080:8080", "both PUBLIC and PRIVATE"),
 ])
 def test_wrong_options_are_refused(host, flags, message):

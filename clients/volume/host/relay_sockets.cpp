@@ -80,7 +80,6 @@ std::uint16_t take_last_port(std::string_view& text) {
 }
 
 bool listens_on_loopback(const RelayedPort& port) {
-  if (port.host.empty()) return true;
   const std::string host = numeric_address(port.host, 0)->texts().first;
   return host == "0.0.0.0" || host == "::" || host == "127.0.0.1" || host == "::1";
 }
@@ -97,11 +96,12 @@ Result<std::vector<RelayedPort>> parse_relayed_ports(std::span<const std::string
     const bool has_brackets = rest.starts_with('[') && rest.ends_with(']');
     port.host = has_brackets ? rest.substr(1, rest.size() - 2) : rest;
     const bool is_address = has_brackets == rest.contains(':') && numeric_address(port.host, 0);
-    if (port.private_port == 0 || port.public_port == 0 || (!rest.empty() && !is_address)) {
+    if (port.private_port == 0 || port.public_port == 0 || !is_address) {
       return fail(
           ErrorCode::malformed_request,
           "--port " + text +
-              " is not [HOST:]PUBLIC:PRIVATE. HOST is an IP address, such as 10.0.0.1 or [::1].");
+              " is not HOST:PUBLIC:PRIVATE. HOST is the IP address to listen on, such as 10.0.0.1, "
+              "or [::] for all. To the application, every client seems to be local.");
     }
   }
   for (const RelayedPort& port : ports) {
@@ -115,13 +115,12 @@ Result<std::vector<RelayedPort>> parse_relayed_ports(std::span<const std::string
 }
 
 Result<OwnedDescriptor> listen_publicly(const RelayedPort& port) {
-  std::string host = port.host;
-  if (host.empty()) host = stream_socket(AF_INET6).is_open() ? "::" : "0.0.0.0";
+  const std::string& host = port.host;
   RelayAddress address = numeric_address(host, port.public_port).value_or(RelayAddress());
   OwnedDescriptor socket = stream_socket(address.storage.ss_family);
   if (socket.is_open()) {
     set_socket_option(socket, SOL_SOCKET, SO_REUSEADDR, 1);
-    set_socket_option(socket, IPPROTO_IPV6, IPV6_V6ONLY, port.host.empty() ? 0 : 1);
+    set_socket_option(socket, IPPROTO_IPV6, IPV6_V6ONLY, host == "::" ? 0 : 1);
     if (::bind(socket.get(), address.get(), address.size) == 0 &&
         ::listen(socket.get(), SOMAXCONN) == 0)
       return socket;

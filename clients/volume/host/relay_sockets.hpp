@@ -15,14 +15,14 @@
 namespace quorate::volume {
 
 struct RelayedPort {
-  // An IP address, or empty for all of both families.
+  // An IP address. "::" stands for all of both families.
   std::string host = {};
   std::uint16_t public_port = 0;
   // On the loopback interface.
   std::uint16_t private_port = 0;
 };
 
-// Each is [HOST:]PUBLIC:PRIVATE. Error: malformed_request, also if the relay would reach itself.
+// Each is HOST:PUBLIC:PRIVATE. Error: malformed_request, also if the relay would reach itself.
 Result<std::vector<RelayedPort>> parse_relayed_ports(std::span<const std::string> texts);
 
 // Error: io_error.
