@@ -82,7 +82,7 @@ def test_the_typescript_readme_and_language_features_work(node, tmp_path):
     prepare_examples(node)
     assert languages.run("node", "readme.js", cwd=tmp_path).splitlines() == PRINTED
     printed = languages.run("node", "language_features.js", cwd=tmp_path, QUORATE_URL=f"{NOWHERE},{node.url}")
-    assert printed.splitlines() == ["2030-01-02T03:04:05.678Z 2030-01-02T03:04:05.678Z", "TypeError TypeError",
+    assert printed.splitlines() == ["2030-01-02 03:04:05.678 2030-01-02 03:04:05.678", "TypeError TypeError",
                                     "rows 1", "__proto__ true", "subscription ended true", "client ended true"]
 
 
@@ -99,7 +99,7 @@ def test_urls_come_as_a_list_with_commas_or_from_the_environment(node, connect, 
 
 def test_python_values_lose_nothing(node):
     zone = datetime.timezone(datetime.timedelta(hours=5, minutes=30))
-    values = [datetime.date(2030, 1, 2), datetime.datetime(2030, 1, 2, 3, 4, 5, 6, zone), datetime.datetime(2030, 1, 2),
+    values = [datetime.date(2030, 1, 2), datetime.datetime(2030, 1, 2, 3, 4, 5, 6), datetime.datetime(2030, 1, 2),
               datetime.time(3, 4, 5, 6), decimal.Decimal("12345678901234567890.1234567890"), uuid.uuid4()]
     with quorate.Client(node.url) as db:
         db.execute("CREATE TABLE kept (value TEXT PRIMARY KEY)")
@@ -111,6 +111,8 @@ def test_python_values_lose_nothing(node):
             with db.begin(read_only=True) as tx:
                 assert tx.query("SELECT ? AS value", [value]) == [{"value": text}]
         assert db.query("SELECT ? = datetime('2030-01-02') AS same", [values[2]]) == [{"same": 1}]
+        elsewhere = datetime.datetime(2030, 1, 2, 8, 34, 5, 678_000, zone)
+        assert db.query("SELECT ? AS at", [elsewhere]) == [{"at": "2030-01-02 03:04:05.678"}]
         for value, kind in ((decimal.Decimal("NaN"), ValueError), (datetime.timedelta(1), TypeError)):
             with pytest.raises(kind, match="not an SQL value"):
                 db.execute("INSERT INTO kept VALUES (?)", [value])

@@ -62,9 +62,11 @@ def to_text(value: Any) -> str:
     """The text that stands for a value in SQL. Raises TypeError if there is none."""
     if isinstance(value, str):
         return value
-    # With a space, it compares correctly with what SQLite's datetime() and CURRENT_TIMESTAMP return.
+    # In UTC and with a space, it compares correctly with what SQLite's datetime() and CURRENT_TIMESTAMP return.
     if isinstance(value, datetime.datetime):
-        return value.isoformat(" ")
+        if value.utcoffset() is not None:
+            value = value.astimezone(datetime.timezone.utc).replace(tzinfo=None)
+        return value.isoformat(" ", "milliseconds" if value.microsecond and not value.microsecond % 1000 else "auto")
     if isinstance(value, (datetime.date, datetime.time)):
         return value.isoformat()
     if isinstance(value, decimal.Decimal) and not value.is_finite():

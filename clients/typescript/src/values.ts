@@ -1,7 +1,7 @@
 /** What SQL returns. An integer beyond ±2^53 is a bigint, any other number a number. */
 export type Value = null | string | number | bigint | Uint8Array;
 export type Row = Record<string, Value>;
-/** What SQL takes. A Date becomes ISO 8601 text. */
+/** What SQL takes. A Date becomes text in UTC, as SQLite writes it: 2026-05-01 14:00:00. */
 export type Param = Value | boolean | Date;
 /** An array for `?`, an object for `:name`, `@name` and `$name`. */
 export type Params = readonly Param[] | { readonly [name: string]: Param };
@@ -25,7 +25,7 @@ export function toJson(request: unknown): string {
     if (Number.isNaN(value instanceof Date ? value.getTime() : value) || (value === undefined && Array.isArray(this))) {
       throw new TypeError(`${value} is not an SQL value. Use null for NULL.`);
     }
-    return json;
+    return value instanceof Date ? json.replace('T', ' ').replace(/(\.000)?Z$/, '') : json;
   });
 }
 
