@@ -54,7 +54,8 @@ class World:
     def __init__(self, server: Server, seed: int) -> None:
         self.server, self.random = server, random.Random(seed)
         self.tables = {name: Table() for name in NAMES}
-        self.recorded = NAMES[:3] if seed % 2 else (*NAMES, "spare")
+        self.recorded = list(NAMES[:3] if seed % 2 else (*NAMES, "spare"))
+        self.new_names: set[str] = set()
         server.must_write(*map(CREATE.format, NAMES))
         self.start = keep_history(server, **({"tables": self.recorded} if seed % 2 else {}))["index"]
         self.changes: list[Change] = []
@@ -81,6 +82,8 @@ class World:
 
     def rename(self, name: str, to: str) -> Iterator[str]:
         self.tables[to] = self.tables.pop(name)
+        if name in self.recorded or name in self.new_names:
+            self.new_names.add(to)
         yield f"ALTER TABLE {name} RENAME TO {to.upper() if self.random.random() < 0.2 else to}"
 
     def create(self, name: str) -> Iterator[str]:
@@ -112,6 +115,8 @@ class World:
             yield from self.drop(one)
             yield from self.rename("spare", one)
         elif kind == "undone":
+            if other in self.recorded or other in self.new_names:
+                self.new_names.add(one)
             yield from ("SAVEPOINT s", f"DROP TABLE {one}", f"ALTER TABLE {other} RENAME TO {one}", "ROLLBACK TO s")
         yield from self.write_row(one)
 
@@ -128,6 +133,8 @@ class World:
     def commit(self, statements: Iterator[str]) -> None:
         first = len(self.changes)
         receipt = self.server.must_write(*statements)
+        self.recorded += self.new_names & self.tables.keys()
+        self.new_names.clear()
         for change in self.changes[first:]:
             change.transaction = receipt["transaction_id"]
         self.moments[receipt["index"]] = self.copy_tables()

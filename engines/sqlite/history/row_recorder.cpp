@@ -21,9 +21,11 @@ void RowRecorder::begin_transaction() {
   history_.begin_transaction();
   is_stale_ |= has_defined_;
   unrecorded_.clear();
+  new_names_.clear();
 }
 
 void RowRecorder::keep_transaction(const Transaction& transaction) {
+  if (!new_names_.empty()) record_new_names();
   std::set<std::string_view> owners;
   if (history_.has_changes()) {
     for (const std::string& table : unrecorded_) owners.insert(tables_.owner_of(table));
@@ -118,6 +120,8 @@ void RowRecorder::record_definitions(std::string_view sql) {
                                                : tables_.refresh(database_, history_.settings());
   for (const TableMove& move : tables_.moves()) {
     history_.add_move(move);
+    if (move.to && (move.is_recorded || new_names_.contains(move.from)))
+      new_names_.emplace(*move.to);
     if (parents_.contains(move.from)) note_unrecorded(move.from, true);
   }
   parents_.refresh(database_, tables_, history_.settings());
@@ -125,6 +129,22 @@ void RowRecorder::record_definitions(std::string_view sql) {
     const RecordedTable* const table = tables_.find(name);
     history_.add_definition(name, table == nullptr ? std::string_view() : table->sql);
   }
+}
+
+// The former name stays recorded too, because a migration may give it to the table's copy.
+void RowRecorder::record_new_names() {
+  HistorySettings wanted = history_.settings();
+  wanted.lineage.reset();
+  for (const std::string& name : new_names_) {
+    if (!wanted.since(name) && find_table(database_.getHandle(), name)) wanted.tables[name] = 0;
+  }
+  if (wanted.tables == history_.settings().tables) return;
+  RecordedTables after = tables_;
+  for (const std::string& name : after.refresh(database_, wanted)) {
+    if (const RecordedTable* const table = after.find(name))
+      history_.add_definition(name, table->sql);
+  }
+  history_.set_settings(std::move(wanted));
 }
 
 // VACUUM may change the row ids that are not a table's primary key.

@@ -54,6 +54,7 @@ class RowRecorder {
   void refresh_if_stale();
   void record_definitions(std::string_view sql);
   void record_vacuum();
+  void record_new_names();
 
   SQLite::Database& database_;
   BatchHistory& history_;
@@ -68,6 +69,8 @@ class RowRecorder {
   // The batch has changed the schema, so any rollback may change it again.
   bool has_defined_ = false;
   std::set<std::string, std::less<>> unrecorded_;
+  // The names that recorded tables have got in this transaction.
+  std::set<std::string, std::less<>> new_names_;
   std::exception_ptr failure_;
   std::string before_;
   std::string after_;
