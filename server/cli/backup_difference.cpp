@@ -70,6 +70,11 @@ Result<std::vector<std::string>> choose_tables(const LoggedEntry& entry,
                     std::string(entry.tables.empty() ? "" : "Choose its rows with --table. ") +
                     "`quorate restore` gives the database as it was before.");
   }
+  if (entry.is_shared && wanted.empty()) {
+    return fail(ErrorCode::precondition_failed,
+                "This entry has several transactions, which may be of several clients. Choose what "
+                "to undo with --table, and read the dry run.");
+  }
   for (const std::string& table : wanted) {
     if (!has_changed(entry, table))
       return fail(ErrorCode::not_found,
@@ -147,11 +152,6 @@ Result<BackupDifference> write_backup_difference(const BackupPlace& place,
   std::cout << line_of(*entry) << std::endl;
   const Result<std::vector<std::string>> chosen = choose_tables(*entry, tables);
   if (!chosen) return fail(chosen);
-  std::cout << "A log entry holds all transactions that were committed together, also those of "
-               "other clients.\nThe undo covers "
-            << (tables.empty() ? "all of their rows; --table limits it."
-                               : "all of their rows in the chosen tables.")
-            << std::endl;
   Result<void> restored =
       restore_state(*backup, database, entry->first - 1, scratch.path() / "before.db");
   if (restored)

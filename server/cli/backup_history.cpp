@@ -16,6 +16,7 @@ namespace {
 void take_summary(const pages::BatchSummary& summary, const std::string& table,
                   LoggedEntry& entry) {
   entry.text = describe_summary(summary, table);
+  entry.is_shared = known_transactions(summary) > 1;
   entry.has_definitions = !summary.definitions.empty();
   for (const auto& [name, rows] : summary.tables) {
     if (rows.inserted + rows.changed + rows.deleted != 0) entry.tables.push_back(name);

@@ -21,6 +21,8 @@ struct LoggedEntry {
   // Those whose rows it has changed.
   std::vector<std::string> tables = {};
   bool has_definitions = false;
+  // Whether it is known to have several transactions.
+  bool is_shared = false;
   // How many rows it has deleted from each table.
   std::map<std::string, std::uint64_t> deleted = {};
   // Empty unless the entries of several databases are listed.

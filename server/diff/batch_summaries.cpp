@@ -1,7 +1,7 @@
 #include "server/diff/batch_summaries.hpp"
 
+#include <algorithm>
 #include <cctype>
-
 #include <cstdint>
 #include <string_view>
 
@@ -69,6 +69,13 @@ std::string describe_summary(const pages::BatchSummary& summary, const std::stri
     if (!line.empty()) text += (text.empty() ? "" : "; ") + line;
   }
   return text;
+}
+
+std::uint64_t known_transactions(const pages::BatchSummary& summary) {
+  // Release 1.0 has recorded only the users.
+  const auto users = std::ranges::count_if(
+      summary.writers, [](const std::string& writer) { return !writer.starts_with("mount "); });
+  return std::max(summary.transactions, static_cast<std::uint64_t>(users));
 }
 
 bool is_commit_of_mount(const BatchRecord& batch) {

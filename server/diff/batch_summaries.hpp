@@ -20,4 +20,7 @@ std::string describe_summary(const pages::BatchSummary& summary, const std::stri
 // Takes the last part of a batch. Such a commit has pages, and counts no rows.
 bool is_commit_of_mount(const BatchRecord& batch);
 
+// Returns how many transactions the batch has at least, if it has several.
+std::uint64_t known_transactions(const pages::BatchSummary& summary);
+
 }  // namespace quorate

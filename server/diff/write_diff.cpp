@@ -17,6 +17,7 @@
 #include "engines/sqlite/diff/reversal/reversal_script.hpp"
 #include "engines/sqlite/diff/undo_sql/undo_script.hpp"
 #include "server/diff/diff_job.hpp"
+#include "server/diff/shared_commits.hpp"
 #include "server/diff/two_states.hpp"
 
 namespace quorate {
@@ -155,7 +156,7 @@ void write_file_difference(const DiffJob& job, const diff::FileDifference& file)
 }
 
 void compare_volume_images(const DiffJob& job, diff::VolumeImage& before, diff::VolumeImage& after,
-                           const diff::Pulse& pulse) {
+                           Index from, const diff::Pulse& pulse) {
   before.pin();
   after.pin();
   const std::string& path = job.wanted.file;
@@ -170,7 +171,9 @@ void compare_volume_images(const DiffJob& job, diff::VolumeImage& before, diff::
          .message = "The volume has no regular file " + path +
                     " at either point. Without \"file\", the files that differ are listed."});
   }
-  compare_page_sources(job, earlier, later, later.compare_with(earlier), pulse);
+  const diff::SuspectPages suspects = later.compare_with(earlier);
+  refuse_shared_commit(job, from, [&] { return later.transactions_since(earlier); });
+  compare_page_sources(job, earlier, later, suspects, pulse);
 }
 
 }  // namespace
@@ -178,6 +181,8 @@ void compare_volume_images(const DiffJob& job, diff::VolumeImage& before, diff::
 void write_diff(const DiffJob& job) {
   const Index from = job.index_of(job.wanted.from);
   if (from <= job.to) job.record_at(from);
+  if (!job.database.is_volume)
+    refuse_shared_commit(job, from, [&job] { return transactions_in_last_entry(job); });
   job.write_range(from);
   const auto [earlier, later] = restore_two_states(job, from);
 
@@ -189,7 +194,7 @@ void write_diff(const DiffJob& job) {
   if (job.database.is_volume) {
     diff::VolumeImage before(earlier, pulse);
     diff::VolumeImage after(later, pulse);
-    return compare_volume_images(job, before, after, pulse);
+    return compare_volume_images(job, before, after, from, pulse);
   }
   diff::FilePages before(earlier);
   diff::FilePages after(later);

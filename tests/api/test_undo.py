@@ -228,7 +228,7 @@ def test_tables_without_history_are_named_and_text_indexes_rebuilt(db: Server) -
           "INSERT INTO viewed (viewed, rowid, v) VALUES ('delete', old.id, old.v); END",
           THREE, "INSERT INTO words (words) VALUES ('rebuild')", "INSERT INTO viewed (viewed) VALUES ('rebuild')")
     db.put("/v1/history", {"tables": ["t"]})
-    assert must_undo(db, write(db, "DELETE FROM t"))["unrecorded_tables"] == ["log"]
+    assert must_undo(db, write(db, "DELETE FROM t"), skip_conflicts=True)["unrecorded_tables"] == ["log"]
     for index in ("words", "viewed"):
         assert db.rows(f"SELECT rowid FROM {index}('b')") == [[2]]
         write(db, f"INSERT INTO {index} ({index}, rank) VALUES ('integrity-check', 1)")
@@ -300,3 +300,14 @@ def test_a_large_cascade_comes_back_while_others_write(db: Server) -> None:
     assert report["changes_total"] == 200_000 and len(report["changes"]) == 100
     assert db.rows(summary) == before and set(statuses) == {200}
     assert db.rows("SELECT count(*) FROM other") == [[len(statuses)]]
+
+
+def test_an_undo_that_would_leave_other_tables_wrong_is_refused(make_server):
+    server = make_server()
+    server.must_write("CREATE TABLE buyer (id INTEGER PRIMARY KEY)", "INSERT INTO buyer VALUES (1)",
+                      "CREATE TABLE bill (buyer REFERENCES buyer ON DELETE CASCADE)", "INSERT INTO bill VALUES (1)")
+    assert server.put("/v1/history", {"tables": ["buyer"]}).ok
+    mistake = write(server, "DELETE FROM buyer")
+    detail = refusal(server, mistake)["detail"]
+    assert "bill" in detail and "--undo-sql" in detail and server.rows("SELECT * FROM buyer") == []
+    assert must_undo(server, mistake, skip_conflicts=True)["unrecorded_tables"] == ["bill"]

@@ -244,10 +244,10 @@ def test_children_without_a_history(db: Server, index: list[str]) -> None:
     write(db, *shop(), *index)
     db.put("/v1/history", {"tables": ["person"]})
     eve = write(db, BOB_BECOMES_EVE)
-    assert must_undo(db, eve, dry_run=True)["conflicts"] == []
+    assert must_undo(db, eve, dry_run=True, skip_conflicts=True)["conflicts"] == []
     write(db, EVES_CARD)
     assert conflicts_in(refusal(db, eve)) == [("person", 2, "uncertain")]
-    assert must_undo(db, eve, trust_keys=True)["unverified_tables"] == ["card"]
+    assert must_undo(db, eve, trust_keys=True, skip_conflicts=True)["unverified_tables"] == ["card"]
 
 
 def test_tables_that_triggers_feed_are_named(db: Server) -> None:
@@ -265,7 +265,8 @@ def test_tables_that_triggers_feed_are_named(db: Server) -> None:
     report = must_undo(db, deleted)
     assert report["stale_tables"] == ["bare", "own", "the count"] and report["unrecorded_tables"] == ["bare", "own"]
     assert db.rows("SELECT rowid FROM outer_words('Bob')") == [[2]]
-    assert must_undo(db, write(db, "UPDATE person SET name = 'x'"))["stale_tables"] == ["bare", "own", "the count"]
+    assert must_undo(db, write(db, "UPDATE person SET name = 'x'"), skip_conflicts=True)[
+        "stale_tables"] == ["bare", "own", "the count"]
 
 
 @pytest.mark.parametrize("mistake", ["DELETE FROM t", "UPDATE t SET v = 1"])

@@ -1,5 +1,6 @@
 """`db diff --undo-sql`, run in `quorate sql` and in the sqlite3 shell. `-s` shows a transcript."""
 
+import json
 import signal
 import subprocess
 
@@ -226,3 +227,23 @@ def test_what_cannot_be_reversed_is_refused_or_left(create):
     for options in ("skip_conflicts=true", "undo_sql=true&fire_triggers=true", "undo_sql=true&limit=1",
                     "undo_sql=true&reverse_sql=true&table=sale"):
         assert club.get(f"diff?from={club.start}&{options}").status_code == 400, options
+
+
+def test_a_commit_of_several_transactions_is_undone_only_if_it_is_narrowed(create, server, folder):  # noqa: F811
+    club = create(*MEMBERS, "CREATE TABLE visit (n)")
+    lines = [{"statements": [{"sql": sql}]} for sql in ("DELETE FROM member", *["INSERT INTO visit VALUES (1)"] * 9)]
+    for _ in range(20):
+        response = server.post_raw(f"/db/{club.name}/v1/transactions", "\n".join(map(json.dumps, lines)),
+                                   "application/x-ndjson")
+        first, second = (json.loads(line)["index"] for line in response.text.splitlines()[:2])
+        if first == second:
+            break
+        club.write(MEMBERS[1])
+    words = ("db", "diff", club.name, "--from", first - 1, "--to", first, "--undo-sql")
+    whole = club.run(*words)
+    assert whole.returncode != 0 and "several clients" in whole.stderr and not whole.stdout
+    whole = club.run("undo", first, "--database", club.name, "--from", folder / "backup")
+    assert whole.returncode != 0 and "several clients" in whole.stderr
+    visits = club.rows("SELECT count(*) FROM visit")
+    club.execute(club.run(*words, "--table", "member").stdout)
+    assert club.rows("SELECT count(*) FROM member") == [[3]] and club.rows("SELECT count(*) FROM visit") == visits

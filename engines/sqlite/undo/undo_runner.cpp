@@ -122,11 +122,26 @@ TableNames rebuild_text_indexes(const UndoOptions& options, const UndoContext& c
   return indexes;
 }
 
-// `put_right` are the transaction's tables, and the rebuilt indexes.
-void name_tables_left(const TableNames& put_right, const UndoContext& context, UndoReport& report) {
+Error partial_undo(const UndoReport& report) {
+  std::string tables;
+  for (const std::string& table : report.unrecorded_tables)
+    tables += (tables.empty() ? " (" : ", ") + table;
+  return {.code = ErrorCode::precondition_failed,
+          .message = "The transaction also changed tables without a history" + tables +
+                     (tables.empty() ? "" : ")") +
+                     ", which would stay as they are. With a backup, `quorate db diff --from " +
+                     std::to_string(report.index - 1) + " --to " + std::to_string(report.index) +
+                     " --undo-sql` reverses all of it. To undo only the rest, skip conflicts."};
+}
+
+// `put_right` are the transaction's tables, and the rebuilt indexes. Returns false if the
+// transaction has changed others.
+bool name_tables_left(const TableNames& put_right, const UndoContext& context, UndoReport& report) {
   SQLite::Database& database = context.connection.database();
   const TableNames fed = tables_fed_by(database, report.tables);
   std::vector<std::string>& unrecorded = report.unrecorded_tables;
+  const bool is_whole =
+      std::ranges::all_of(unrecorded, [&](auto& table) { return put_right.contains(table); });
   for (const ListedTable& table :
        fed.empty() ? std::vector<ListedTable>() : list_tables(database.getHandle())) {
     if (!fed.contains(table.name) || table.type == "view") continue;
@@ -140,6 +155,7 @@ void name_tables_left(const TableNames& put_right, const UndoContext& context, U
     std::erase_if(*names, [&](auto& table) { return access_to(context, table) == Access::none; });
     std::ranges::sort(*names);
   }
+  return is_whole;
 }
 
 }  // namespace
@@ -181,7 +197,10 @@ Result<UndoReport> run_undo(const UndoCommand& command, const UndoContext& conte
   recorded.report.unverified_tables = {identities.unverified().begin(),
                                        identities.unverified().end()};
   tables.merge(rebuild_text_indexes(options, context, recorded.report));
-  name_tables_left(tables, context, recorded.report);
+  const bool is_whole = name_tables_left(tables, context, recorded.report);
+  if (!is_whole && command.target && !options.skips_conflicts &&
+      recorded.report.conflicts_total == 0)
+    return fail(partial_undo(recorded.report));
   return std::move(recorded.report);
 }
 

@@ -33,6 +33,7 @@ void add_rows(pages::BatchSummary::Rows& rows, const pages::BatchSummary::Rows& 
 
 void add_to(pages::BatchSummary& summary, const pages::BatchSummary& later) {
   append_definition(summary.definitions, later.definitions);
+  summary.transactions += later.transactions;
   summary.writers.insert(later.writers.begin(), later.writers.end());
   for (const auto& [table, rows] : later.tables) add_rows(summary.tables[table], rows);
 }
@@ -139,6 +140,7 @@ void RowWatch::go_back_to(const Mark& mark) {
 
 void RowWatch::keep_transaction(const std::string& user) {
   if (!user.empty()) summary_.writers.insert(user);
+  if (!written_.empty() || !definitions_.empty()) ++summary_.transactions;
   append_definition(summary_.definitions, definitions_);
   for (const auto& table : written_) add_rows(summary_.tables[table->first], table->second.rows);
 }

@@ -114,6 +114,13 @@ SuspectPages InnerDatabase::compare_with(InnerDatabase& earlier) {
   return suspects(earlier, ranges);
 }
 
+std::uint64_t InnerDatabase::transactions_since(const InnerDatabase& earlier) const {
+  if (wal_) return wal_->commits_since(earlier.wal_);
+  const std::optional<std::uint32_t> before = earlier.bare_change_counter();
+  const std::optional<std::uint32_t> after = bare_change_counter();
+  return before && after && file_.id == earlier.file_.id ? *after - std::min(*before, *after) : 0;
+}
+
 SuspectPages InnerDatabase::suspects(const InnerDatabase& earlier,
                                      const std::vector<ByteRange>& ranges) const {
   if (!is_sqlite() || page_bytes_ != earlier.page_bytes_) return std::nullopt;

@@ -44,6 +44,8 @@ class InnerDatabase final : public PageSource {
   SuspectPages compare_with(InnerDatabase& earlier);
   // For the state before one commit of the volume.
   SuspectPages follow(InnerDatabase& earlier, const WrittenRanges& written);
+  // After compare_with(), returns how many transactions lie between the two, at least.
+  std::uint64_t transactions_since(const InnerDatabase& earlier) const;
   // After follow(), makes it the next earlier state, which this image will have.
   void become_earlier(VolumeImage& image);
 

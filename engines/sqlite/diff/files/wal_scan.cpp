@@ -29,8 +29,14 @@ PageOffsets WalScan::advance(VolumeImage& image, const InodeRow& wal) {
     if (frame.commit_pages() == 0) continue;
     for (const auto& [page, offset] : std::exchange(pending, {})) committed[page] = offset;
     last_commit_ = frame;
+    ++commits_;
   }
   return committed;
+}
+
+std::uint64_t WalScan::commits_since(const std::optional<WalScan>& earlier) const {
+  const bool is_continued = earlier && earlier->header_ == header_;
+  return commits_ - (is_continued ? std::min(commits_, earlier->commits_) : 0);
 }
 
 bool WalScan::is_continued_by(VolumeImage& image, const InodeRow& wal, ByteRange written) const {

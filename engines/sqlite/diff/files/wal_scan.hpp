@@ -27,6 +27,8 @@ class WalScan {
 
   // Of the database after the last commit; 0 if there is none.
   PageNumber pages() const { return last_commit_.commit_pages(); }
+  // How many commits it has passed beyond those of an earlier scan of the same file.
+  std::uint64_t commits_since(const std::optional<WalScan>& earlier) const;
   std::uint32_t page_bytes() const { return layout_.page_bytes; }
 
  private:
@@ -37,6 +39,7 @@ class WalScan {
   std::string header_;
   format::WalLayout layout_;
   format::WalScanner last_commit_;
+  std::uint64_t commits_ = 0;
 };
 
 }  // namespace quorate::diff

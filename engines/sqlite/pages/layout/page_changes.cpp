@@ -4,6 +4,7 @@
 #include <cstring>
 #include <utility>
 
+#include "core/util/whole_number.hpp"
 #include "core/wire/chunk_compression.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 
@@ -17,6 +18,7 @@ constexpr char kCompressed = 'Z';
 // can have a NUL.
 constexpr std::string_view kRepairMark{"\0", 1};
 constexpr std::string_view kWriterMark{"\0W", 2};
+constexpr std::string_view kTransactionsMark{"\0T", 2};
 // Flags in the head.
 constexpr std::uint8_t kIsLastPart = 1;
 constexpr std::uint8_t kHasHistory = 2;
@@ -73,6 +75,8 @@ std::string encode(const BatchSummary& summary) {
     for (const std::uint64_t count : {rows.inserted, rows.changed, rows.deleted}) out.put(count);
   };
   if (summary.follows_repair) put_table(kRepairMark, {});
+  if (summary.transactions > 1)
+    put_table(std::string(kTransactionsMark) + std::to_string(summary.transactions), {});
   for (const std::string& writer : summary.writers)
     put_table(std::string(kWriterMark) + writer, {});
   for (const auto& [table, rows] : summary.tables) put_table(table, rows);
@@ -171,6 +175,9 @@ BatchSummary PageChangesReader::summary() const {
       summary.follows_repair = true;
     } else if (name.starts_with(kWriterMark)) {
       summary.writers.insert(name.substr(kWriterMark.size()));
+    } else if (name.starts_with(kTransactionsMark)) {
+      summary.transactions =
+          whole_number<std::uint64_t>(name.substr(kTransactionsMark.size())).value_or(0);
     } else {
       summary.tables[name] = rows;
     }

@@ -26,6 +26,8 @@ struct BatchSummary {
   std::string definitions;
   // The users, and the mount.
   std::set<std::string> writers = {};
+  // How many transactions of SQL have changed something. 0 if it is not known, or at most one.
+  std::uint64_t transactions = 0;
   // The batch builds on pages that have changed outside the log.
   bool follows_repair = false;
 };
