@@ -19,8 +19,8 @@ info:
     **Read your own writes.** Every response has a `Quorate-Index` header. Send the one from your write as `min_index`
     with a later read, and the read waits until the node has that write.
 
-    **Rows without SQL.** `/v1/tables/{table}/rows` reads, inserts, replaces, patches and deletes single rows. The
-    `version` column is the row's `ETag`; without that column, a digest of the row's content is. To change a row, send
+    **Rows without SQL.** `/v1/tables/{table}/rows` reads, inserts, replaces, patches and deletes single rows. A
+    row's `ETag` has its `version`, if it has one, and a digest of its content. To change a row, send
     the `ETag` you read as `If-Match`. If the row has changed since, you get 412 with its current `ETag`.
 
     **Retries.** With an `Idempotency-Key` header, a write takes effect once, however often you send it.
@@ -102,7 +102,7 @@ info:
     | upload to ingest | 1 TiB | 413 `limit_exceeded` |
     | one line of it (fixed) | 16 MiB | 413 `limit_exceeded` |
     | uploads ingested at once | 20 | 429 `overloaded` |
-    | result rows, unless streamed | 100,000 | queries: `truncated`; transactions: 413 `result_too_large` |
+    | result rows, unless streamed | 100,000 | 413 `result_too_large`, unless a query has `max_rows` |
     | rows of a page (`limit`; fixed) | 1,000 | 400 `malformed_request` |
     | result bytes | 64 MiB | 413 `result_too_large` |
     | run time of the statements of a transaction together, or of a query | 10 s | 422 `statement_timeout` |
@@ -190,7 +190,8 @@ paths:
         With an `Idempotency-Key` header, the transaction takes effect once, however often you send it. A retry with
         the same key and the same content, to any node, after any failure, gets the original response for as long as
         the key is kept (a day, unless configured otherwise). A request that failed leaves its key free, so a retry
-        runs it again. The same key with other content is refused with `idempotency_key_reused`. Without the header,
+        runs it again. The order of JSON members does not count. The same key with other content is refused with
+        `idempotency_key_reused`, whose outcome is `unknown`. Without the header,
         it is up to you to find out what happened after an `unknown` outcome.
 
         **A stream of transactions.** With `Content-Type: application/x-ndjson`, each line is a transaction of its own,
@@ -767,13 +768,7 @@ paths:
           schema:
             type: string
             enum: [base64, hex, text]
-        - name: conversions
-          in: query
-          description: With `table`. Whether a column's type may round an integer, or make a number of a text such as `01067`.
-          schema:
-            type: string
-            enum: [refuse, accept]
-            default: refuse
+        - $ref: '#/components/parameters/Conversions'
         - name: skip_rows
           in: query
           description: CSV only. Leaves out the first rows, such as the `rows` that a failed upload has committed.
@@ -1364,6 +1359,7 @@ paths:
         - $ref: '#/components/parameters/TimeoutMs'
         - $ref: '#/components/parameters/Integers'
         - $ref: '#/components/parameters/RequestId'
+        - $ref: '#/components/parameters/Conversions'
       requestBody:
         required: true
         content:
@@ -1430,6 +1426,7 @@ paths:
       description: |
         All rows are written, or none. Columns that a row does not have get their default. Rows are returned as they were
         written, before triggers changed them. With an `Idempotency-Key`, those have at most 1 MiB: send `omit_rows`.
+        An update of a row that names another `version` than the stored one fails the batch with `version_conflict`.
       parameters:
         - $ref: '#/components/parameters/TableName'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -1437,6 +1434,7 @@ paths:
         - $ref: '#/components/parameters/TimeoutMs'
         - $ref: '#/components/parameters/Integers'
         - $ref: '#/components/parameters/RequestId'
+        - $ref: '#/components/parameters/Conversions'
       requestBody:
         required: true
         content:
@@ -1499,7 +1497,7 @@ paths:
       operationId: getRow
       x-permission: user
       summary: One row
-      description: The header `ETag` has the row's version or, without a column `version`, a digest of its content.
+      description: The header `ETag` changes with every change of the row.
       parameters:
         - $ref: '#/components/parameters/TableName'
         - $ref: '#/components/parameters/RowId'
@@ -1596,6 +1594,7 @@ paths:
         - $ref: '#/components/parameters/TimeoutMs'
         - $ref: '#/components/parameters/Integers'
         - $ref: '#/components/parameters/RequestId'
+        - $ref: '#/components/parameters/Conversions'
       requestBody:
         required: true
         content:
@@ -1680,10 +1679,10 @@ paths:
       x-permission: user
       summary: Change some columns of a row
       description: |
-        Only the columns in the body change, and `null` sets NULL. The key and the version may be sent along as they were
-        read, but not changed: the server increments the version. Of any number of clients that have read the same version,
-        exactly one succeeds. In a table without a column `version`, the change is made if the row still has the content
-        that was read.
+        Only the columns in the body change, and `null` sets NULL. With `application/merge-patch+json`, an object for a JSON
+        column is merged into the stored document (RFC 7396). The key and the version may be sent along as they were read.
+        That version is checked too, and the server increments it. Of any number of clients that have read the same row,
+        exactly one succeeds.
       parameters:
         - $ref: '#/components/parameters/TableName'
         - $ref: '#/components/parameters/RowId'
@@ -1693,6 +1692,7 @@ paths:
         - $ref: '#/components/parameters/TimeoutMs'
         - $ref: '#/components/parameters/Integers'
         - $ref: '#/components/parameters/RequestId'
+        - $ref: '#/components/parameters/Conversions'
       requestBody:
         required: true
         content:
@@ -4454,6 +4454,7 @@ paths:
                     role: read
                     tables: {orders: write}
                     has_password: true
+                    etag: '"5d1e0c7a93b84f26a0c3e9d17b6f2845"'
                     limits: {requests_per_second: 0, concurrent_requests: 0, statement_time_ms: 0}
         '400':
           $ref: '#/components/responses/BadRequest'
@@ -4503,16 +4504,27 @@ paths:
       tags: [Access]
       operationId: putUser
       x-permission: admin
-      summary: Create or replace a user
+      summary: Create or change a user
       description: |
-        Replaces everything that is known about the user. Only `password` and `databases` stay if the request lacks
-        them. The change holds on every node from the returned index on.
+        Fields and limits that the request lacks stay as they are. But the role `none` also ends the exceptions that allow
+        something. The change holds on every node from the returned index on.
 
         The first user must be an admin with a password, because from then on everybody has to log in. There must
         always be an admin who can, unless the server has an `admin-token-file`.
       parameters:
         - $ref: '#/components/parameters/UserName'
         - $ref: '#/components/parameters/RequestId'
+        - name: If-Match
+          in: header
+          description: The user's `etag`. The request gets 412 if the user has changed since, or is gone.
+          schema:
+            type: string
+        - name: If-None-Match
+          in: header
+          description: With `*`, the request gets 409 if the user exists.
+          schema:
+            type: string
+            enum: ['*']
       requestBody:
         required: true
         content:
@@ -4542,6 +4554,10 @@ paths:
           $ref: '#/components/responses/NotPermitted'
         '404':
           $ref: '#/components/responses/NotFound'
+        '409':
+          $ref: '#/components/responses/UserDiffers'
+        '412':
+          $ref: '#/components/responses/UserDiffers'
         '413':
           $ref: '#/components/responses/TooLarge'
         '415':
@@ -4651,8 +4667,8 @@ paths:
       x-permission: admin
       summary: Set a user's permissions in a database
       description: |
-        Replaces what the user may do in this database, and changes nothing else. The grant ends when the database is
-        deleted, so a later database of the same name does not have it.
+        Changes what the user may do in this database. What the request lacks stays, as for a user. The grant ends when
+        the database is deleted, so a later database of the same name does not have it.
       parameters:
         - $ref: '#/components/parameters/UserName'
         - $ref: '#/components/parameters/GrantDatabase'
@@ -4662,7 +4678,7 @@ paths:
         content:
           application/json:
             schema:
-              $ref: '#/components/schemas/Grant'
+              $ref: '#/components/schemas/GrantRequest'
             example: {role: write, tables: {invoices: read}}
       responses:
         '200':
@@ -4969,6 +4985,7 @@ paths:
       summary: Change a setting of the cluster
       description: |
         Each node tries the value first. If it is invalid, or a node cannot use it, the response is 400 with the cause.
+        `mode` switches as `PUT /v1/cluster/mode` does.
         `backup-to` requires every data node to respond, and setting it resumes paused backups. The change is audited, and
         needs no restart. In a cluster of an earlier release, it includes `POST /v1/cluster/upgrade`.
       parameters:
@@ -5960,7 +5977,8 @@ paths:
           in: query
           description: |
             Instead of rows, send SQL that puts back the earlier cells, rows and dropped tables, in all tables or in each
-            `table`. It fires no trigger, and keeps later writes.
+            `table`. It fires no trigger, and keeps later writes. A single commit of several transactions requires
+            `table` or `deleted`.
           schema:
             type: boolean
             default: false
@@ -6513,12 +6531,22 @@ components:
       schema:
         type: string
       example: '1'
+    Conversions:
+      name: conversions
+      in: query
+      description: |
+        A value becomes its column's declared type exactly, or is refused, as `"N/A"` is for an INTEGER. `accept` passes
+        such a value to the database as it is.
+      schema:
+        type: string
+        enum: [refuse, accept]
+        default: refuse
     IfMatch:
       name: If-Match
       in: header
       description: |
-        The version that the client has read, as the header `ETag` gave it: `"3"`. `*` stands for any version, but the row
-        must exist. Without it, the answer is 428.
+        The `ETag` that the client has read, or only the row's version in quotes: `"3"`. `*` stands for any version, but the
+        row must exist. Without it, the answer is 428.
       schema:
         type: string
       example: '"3"'
@@ -6616,11 +6644,10 @@ components:
         type: string
     ETag:
       description: |
-        The row's version in quotes; absent when that is not an integer. If the table has no column `version`, a digest
-        of the row's content.
+        A digest of the row's content, after its version and a hyphen if it has an integer there.
       schema:
         type: string
-      example: '"3"'
+      example: '"3-9f2c41d07be85a6613c0d4e27a9b5f18"'
     Location:
       description: The row's path. Absent when no path can name it, because its key holds NULL or an infinity.
       schema:
@@ -6689,6 +6716,7 @@ components:
             role: read
             tables: {orders: write, salaries: none}
             has_password: true
+            etag: '"5d1e0c7a93b84f26a0c3e9d17b6f2845"'
             limits: {requests_per_second: 500, concurrent_requests: 0, statement_time_ms: 0}
     Removed:
       description: It is gone.
@@ -6906,10 +6934,21 @@ components:
         application/problem+json:
           schema:
             $ref: '#/components/schemas/Problem'
+    UserDiffers:
+      description: '`user_exists`, or `precondition_failed`: the user is not as it was read. Nothing was changed.'
+      headers:
+        Quorate-Index:
+          $ref: '#/components/headers/QuorateIndex'
+        X-Request-Id:
+          $ref: '#/components/headers/XRequestId'
+      content:
+        application/problem+json:
+          schema:
+            $ref: '#/components/schemas/Problem'
     UndoRefused:
       description: |
         `undo_conflict`: rows have changed since the transaction, and `conflicts` names them. Without any, the transaction
-        cannot be undone at all, and `detail` says why. `history_off`: no table has a history. Nothing was changed.
+        cannot be undone, or only in part, and `detail` says why. `history_off`: no table has a history. Nothing was changed.
       headers:
         Quorate-Index:
           $ref: '#/components/headers/QuorateIndex'
@@ -6994,7 +7033,7 @@ components:
             type: /problems/precondition_required
             title: Version required
             status: 428
-            detail: 'This needs the header If-Match with the version that you have read, for example If-Match: "3".'
+            detail: This needs the header If-Match with the ETag or the version that you have read.
             code: precondition_required
             retryable: false
             outcome: not_applied
@@ -7303,7 +7342,7 @@ components:
           description: The number of rows that the statement must affect; with another one, 409 `row_count_mismatch`.
         allow_no_rows:
           type: boolean
-          description: True if an UPDATE or DELETE that touches no row is no conflict. False by default.
+          description: True if an UPDATE, a DELETE or an upsert with a condition that touches no row is no conflict. False by default.
     TransactionRequest:
       type: object
       description: One transaction.
@@ -7641,8 +7680,8 @@ components:
           minimum: 1
           maximum: 100000
           description: |
-            The most rows to return. If there are more, `truncated` is true. By default 100,000, and all of a streamed
-            result.
+            The most rows to return. If there are more, `truncated` is true. Without it, more than 100,000 rows are an
+            error, unless the result is streamed.
         timeout_ms:
           $ref: '#/components/schemas/Timeout'
         shape:
@@ -7669,7 +7708,7 @@ components:
           type: integer
           minimum: 1
           maximum: 100000
-          description: The most rows to return. If there are more, `truncated` is true. By default 100,000.
+          description: The most rows to return. If there are more, `truncated` is true. Without it, more than 100,000 are an error.
     QueryRow:
       description: An array of values or, with `shape=objects`, an object of values by column name.
       example: [1, Ada, 70]
@@ -7784,7 +7823,7 @@ components:
           description: True if it was created WITHOUT ROWID, so that its primary key is all it is found by.
         versioned:
           type: boolean
-          description: True if it has a column `version`, which is then the `ETag` of its rows.
+          description: True if it has a column `version` that the server increments.
         columns:
           type: array
           description: In their order; empty for a view whose tables are gone.
@@ -8578,6 +8617,15 @@ components:
           $ref: '#/components/schemas/Role'
         tables:
           $ref: '#/components/schemas/TableRights'
+    GrantRequest:
+      type: object
+      description: What is to change about a grant. A new one has the role `none` by default.
+      minProperties: 1
+      properties:
+        role:
+          $ref: '#/components/schemas/Role'
+        tables:
+          $ref: '#/components/schemas/TableRights'
     Grants:
       type: object
       description: |
@@ -8588,7 +8636,7 @@ components:
     User:
       type: object
       description: A user. `role` and `tables` are for the database `main`.
-      required: [name, role, tables, has_password, limits]
+      required: [name, role, tables, has_password, limits, etag]
       properties:
         name:
           type: string
@@ -8604,6 +8652,9 @@ components:
           description: Whether the user can log in with a password.
         limits:
           $ref: '#/components/schemas/UserLimits'
+        etag:
+          type: string
+          description: For `If-Match`. It changes with the user's permissions, limits and password.
     DatabaseInfo:
       type: object
       description: A database of the cluster.
@@ -9083,8 +9134,7 @@ components:
             $ref: '#/components/schemas/User'
     UserRequest:
       type: object
-      description: What a user is to be.
-      required: [role]
+      description: What is to change about a user. A new one requires `role`.
       properties:
         role:
           $ref: '#/components/schemas/Role'
@@ -9938,6 +9988,7 @@ components:
             - history_off
             - history_gone
             - undo_conflict
+            - user_exists
         reason:
           type: string
           description: |
@@ -9947,6 +9998,7 @@ components:
             `database_full` (413). For mounts: `database_owned`, `database_replaced` and `pages_stale` (409). For volumes:
             `not_a_volume`, `database_is_volume` and `volume_not_ready` (409). These nine are
             explained at `/problems/REASON`. With `pages_interrupted` (503), retry a commit of pages from its first part.
+            With `attempt_refused`, this request changed nothing, and only an earlier one with its key may have.
         retryable:
           type: boolean
           description: True when the same request may succeed later.

@@ -64,7 +64,7 @@ void add_jwt_settings(std::vector<Setting>& settings, const std::string& group) 
       "jwt-database-claim", group, "NAME",
       [](ServeConfig& c) -> auto& { return c.jwt.database_claim; },
       "The claim that names the database, or lists the databases, that a token is valid for. A "
-      "token without it reaches only main, unless it is an admin's."));
+      "token without it reaches none."));
   settings.push_back({.name = "jwt-role",
                       .group = group,
                       .value_name = "USER:CLAIM=VALUE",
@@ -95,7 +95,7 @@ void add_access_settings(std::vector<Setting>& settings) {
        .value_name = "",
        .documentation = "Disables authentication: any client has full access. Otherwise, clients "
                         "must log in once a user exists, and always if other machines can connect; "
-                        "a new cluster then prints the token of its first admin.",
+                        "a new cluster then saves its first admin's token in admin-token.key.",
        .default_text = {},
        .is_switch = true,
        .apply = boolean_setter([](ServeConfig& c) -> auto& { return c.insecure; })});

@@ -224,8 +224,9 @@ void add_basic_settings(std::vector<Setting>& settings) {
        .group = group,
        .value_name = "quorum|dual_write",
        .documentation =
-           "What a write needs in a new cluster: a majority of the nodes, or every one. An "
-           "existing cluster keeps its mode; PUT /v1/cluster/mode switches it. With --engine "
+           "What a write needs in a new cluster: a majority of the nodes, or every one. `quorate "
+           "config set mode` switches an existing cluster, whose nodes do not start with another "
+           "one. With --engine "
            "postgres, it counts PostgreSQL's servers; a single one has no mode by default.",
        .default_text = "quorum",
        .apply = apply_mode});

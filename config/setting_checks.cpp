@@ -287,8 +287,8 @@ std::vector<std::string> find_ignored(const ServeConfig& config, const GivenSett
 std::vector<std::string> find_unknown(const std::map<std::string, std::string>& environment,
                                       const std::vector<Setting>& settings) {
   // QUORATE_CONFIG names the file; the others are for commands that talk to a server.
-  const std::set<std::string> others{"QUORATE_CONFIG", "QUORATE_URL",    "QUORATE_CA",
-                                     "QUORATE_TOKEN",  "QUORATE_DATABASE"};
+  const std::set<std::string> others{"QUORATE_CONFIG", "QUORATE_URL", "QUORATE_CA", "QUORATE_TOKEN",
+                                     "QUORATE_DATABASE"};
   std::set<std::string> known = others;
   for (const Setting& setting : serve_settings()) known.insert(environment_name(setting.name));
   std::vector<std::string> unknown;

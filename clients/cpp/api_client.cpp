@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/algorithm/string/erase.hpp>
 #include <boost/url/encode.hpp>
 #include <boost/url/parse.hpp>
 #include <boost/url/rfc/unreserved_chars.hpp>
@@ -66,8 +67,14 @@ Result<std::vector<std::string>> parse_urls(const std::string& list) {
     if (!url || (url->scheme() != "http" && url->scheme() != "https"))
       return fail(ErrorCode::malformed_request,
                   std::string(text) + " is no http:// or https:// URL.");
+    const std::string path = used_part_of(url->encoded_path());
+    if (!path.empty() && !url->encoded_path().contains("/db/")) {
+      return fail(ErrorCode::malformed_request,
+                  "The path of " + std::string(text) +
+                      " names no database. Write /db/NAME, or leave it out.");
+    }
     urls.push_back(std::string(url->scheme()) + "://" + std::string(url->encoded_host_and_port()) +
-                   used_part_of(url->encoded_path()));
+                   path);
   }
   if (urls.empty()) return fail(ErrorCode::malformed_request, "Name a server with --url.");
   return urls;
@@ -97,14 +104,16 @@ Result<JsonTree> ApiClient::send(const std::string& method, const std::string& p
 }
 
 Result<JsonTree> ApiClient::send_once(const std::string& path, const JsonTree& body) {
-  return send({.path = path, .body = to_text(body), .idempotency_key = new_key()});
+  return send(
+      {.path = path, .body = to_text(body), .idempotency_key = new_key(), .is_key_new = true});
 }
 
 Result<JsonTree> ApiClient::send_script(const std::string& path, const std::string& sql) {
   return send({.path = path,
                .body = sql,
                .content_type = "application/sql",
-               .idempotency_key = path.contains("dry_run") ? "" : new_key()});
+               .idempotency_key = path.contains("dry_run") ? "" : new_key(),
+               .is_key_new = true});
 }
 
 Result<JsonTree> ApiClient::send_file(const std::string& path, const std::string& file) {
@@ -112,6 +121,7 @@ Result<JsonTree> ApiClient::send_file(const std::string& path, const std::string
                .body = {},
                .content_type = "application/octet-stream",
                .idempotency_key = new_key(),
+               .is_key_new = true,
                .file = file});
 }
 
@@ -193,6 +203,8 @@ Result<JsonTree> ApiClient::send(const Request& request) {
   const SteadyTime begin = SteadyTime::clock::now();
   bool may_be_applied = false;
   bool may_repeat = false;
+  // It says more than a node that cannot be reached.
+  std::optional<Error> refusal;
   const auto attempt = [&] {
     Answer answer = try_once(request);
     last_problem_ = std::move(answer.problem);
@@ -201,6 +213,8 @@ Result<JsonTree> ApiClient::send(const Request& request) {
       // An attempt that was turned away says nothing about an earlier one.
       if (may_be_applied && !answer.is_decided) answer.json.error().outcome = Outcome::unknown;
       may_be_applied = answer.json.error().outcome == Outcome::unknown;
+      if (last_problem_.is_object()) refusal = answer.json.error();
+      if (refusal && may_repeat && !may_be_applied) answer.json = fail(*refusal);
     }
     return std::move(answer.json);
   };
@@ -282,6 +296,11 @@ ApiClient::Answer ApiClient::answer_in(const FetchedResponse& response,
     auto failure = fail(code_of(json, response.status), std::move(detail),
                         is_unknown ? Outcome::unknown : Outcome::not_applied);
     copy_particulars(json, failure.error());
+    if (Error& error = failure.error();
+        request.is_key_new && error.reason == ErrorReason::attempt_refused) {
+      error.outcome = Outcome::not_applied;
+      boost::algorithm::erase_last(error.message, kEarlierAttempt);
+    }
     return {
         .json = std::move(failure),
         .may_repeat = may_repeat && json.value("retryable", false),

@@ -93,6 +93,8 @@ class ApiClient {
     std::string content_type = "application/json";
     // Empty, or that of a change that can be repeated.
     std::string idempotency_key = {};
+    // No other request can have had that key.
+    bool is_key_new = false;
     // Takes a streamed result.
     ResultLines* lines = nullptr;
     // Replaces `body` unless it is empty.

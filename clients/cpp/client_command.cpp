@@ -94,7 +94,7 @@ CLI::App& add_client_command(CLI::App& parent, const std::string& name,
         append_base64(flags->server.options.authorization, flags->login + ":" + *password);
       }
       if (!names_server && flags->server.options.authorization.empty())
-        take_login_of_root(flags->server.options, flags->prefers_login_of_root);
+        take_login_of_root(flags->server.options);
       return run();
     };
   });

@@ -21,8 +21,6 @@ struct ServerFlags {
   bool has_database = false;
   // Whether the command line has named that database.
   bool is_database_explicit = false;
-  // See take_login_of_root().
-  bool prefers_login_of_root = false;
 };
 
 // Asks for it, or reads one line from a pipe. Error: the line is not text.

@@ -20,7 +20,6 @@ Result<std::string> choose_database(const std::string& option) {
 }
 
 std::string used_part_of(std::string_view path) {
-  if (!path.contains("/db/")) return {};
   while (path.ends_with('/')) path.remove_suffix(1);
   return std::string(path);
 }
@@ -32,6 +31,26 @@ std::string paths_in_urls(std::string_view urls) {
     if (url) paths += used_part_of(url->encoded_path());
   }
   return paths;
+}
+
+Result<void> take_database_from_urls(ClientOptions& options) {
+  std::string urls;
+  for (const auto part : std::views::split(options.url, ',')) {
+    const std::string url = used_part_of(std::string_view(part));
+    const std::string path = paths_in_urls(url);
+    const bool names_one = path.starts_with("/db/") && url.ends_with(path);
+    urls.append(urls.empty() ? "" : ",").append(url, 0, url.size() - (names_one ? path.size() : 0));
+    if (!names_one) continue;
+    const std::string name = path.substr(4);
+    if (auto valid = check_database_name(name); !valid) return valid;
+    if (!options.database.empty() && options.database != name) {
+      return fail(ErrorCode::malformed_request,
+                  url + " names another database than " + options.database + ".");
+    }
+    options.database = name;
+  }
+  options.url = std::move(urls);
+  return {};
 }
 
 // A server refuses a request that names two databases with 400, before it looks at the login.

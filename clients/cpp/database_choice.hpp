@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 
+#include "clients/cpp/api_client.hpp"
 #include "clients/cpp/cluster_client.hpp"
 #include "core/util/error.hpp"
 
@@ -13,12 +14,15 @@ namespace quorate {
 // malformed_request, for a bad name.
 Result<std::string> choose_database(const std::string& option);
 
-// Returns what comes before each route, of the path of a URL. A path is ignored, as release 0.3
-// does, unless it has /db/ and so may lead to another database.
+// Returns what comes before each route, of the path of a URL.
 std::string used_part_of(std::string_view path);
 
 // Returns those parts of a URL, or of several with commas between them, joined.
 std::string paths_in_urls(std::string_view urls);
+
+// If the URLs end in /db/NAME, removes that, and makes it the database of the options. Error:
+// malformed_request, if they name several, or another one than the options do.
+Result<void> take_database_from_urls(ClientOptions& options);
 
 // Asks a given URL whether its host name, or a proxy on the way, makes requests go to a database
 // other than `main`. Blocks. Error: io_error.

@@ -9,16 +9,13 @@
 
 namespace quorate {
 
-void take_login_of_root(ClientOptions& options, bool is_preferred) {
+void take_login_of_root(ClientOptions& options) {
   if (::geteuid() != 0) return;
   std::optional<RootLogin> login;
   for (const char* const directory : kServiceRuntimeDirectories) {
     if (!login) login = RootLogin::read(directory);
   }
   if (!login) return;
-  // A node with TLS would log a plain request to its port.
-  const bool is_tls_at_default = login->url == "https" + options.url.substr(options.url.find(':'));
-  if (!is_preferred && !is_tls_at_default && needs_no_login(options.url, "")) return;
   options.url = login->url;
   options.authorities = login->authorities;
   options.authorization = "Bearer " + login->token;

@@ -17,7 +17,7 @@ void ColumnSurvey::Example::note(std::uint64_t at, std::string_view value) {
 }
 
 void ColumnSurvey::Reading::add(std::uint64_t line, std::string_view value,
-                                const std::optional<CsvNumber>& number) {
+                                const std::optional<SpelledNumber>& number) {
   if (!number) return misfit.note(line, value);
   if (!number->is_exact) inexact.note(line, value);
   if (!number->fits_real) beyond_real.note(line, value);
@@ -42,17 +42,18 @@ void ColumnSurvey::add(std::uint64_t line, std::string_view value) {
   value = trim_blanks(value);
   if (value.empty()) return;
   // Without a number beside it, it is a word.
-  if (is_csv_infinity(value)) {
+  if (is_spelled_infinity(value)) {
     point.fraction.note(line, value);
     return comma.fraction.note(line, value);
   }
-  const std::optional<CsvNumber> with_point = read_csv_number(value, '.');
-  const std::optional<CsvNumber> with_comma = read_csv_number(value, ',');
+  const std::optional<SpelledNumber> with_point = read_spelled_number(value, '.');
+  const std::optional<SpelledNumber> with_comma = read_spelled_number(value, ',');
   if (!with_point && !with_comma) {
     ++texts;
     return text.note(line, value);
   }
   ++numbers;
+  groups_with_point = groups_with_point || (!with_point && value.contains('.'));
   point.add(line, value, with_point);
   comma.add(line, value, with_comma);
   if (!with_point || !with_comma || with_point->plain == with_comma->plain) return;

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "common/csv/csv_number.hpp"
+#include "common/values/spelled_number.hpp"
 
 namespace quorate {
 
@@ -37,7 +37,8 @@ struct ColumnSurvey {
     // Whether such a zero may be part of a name, since not all values are padded alike.
     bool has_odd_padding() const { return fewest_decimals < padded_decimals; }
 
-    void add(std::uint64_t line, std::string_view value, const std::optional<CsvNumber>& number);
+    void add(std::uint64_t line, std::string_view value,
+             const std::optional<SpelledNumber>& number);
   };
 
   void add(std::uint64_t line, std::string_view value);
@@ -52,6 +53,8 @@ struct ColumnSurvey {
   Example ambiguous;
   Example ambiguous_comma;
   Example ambiguous_point;
+  // See ColumnSpelling.
+  bool groups_with_point = false;
   Reading point;
   Reading comma;
 };

@@ -6,8 +6,8 @@
 #include <tuple>
 #include <vector>
 
-#include "common/csv/csv_number.hpp"
 #include "common/csv/csv_titles.hpp"
+#include "common/values/spelled_number.hpp"
 
 namespace quorate {
 namespace {
@@ -68,7 +68,7 @@ std::size_t count_full_rows(const CsvSample* sample) {
 std::ptrdiff_t count_numbers(const CsvSample& sample) {
   std::ptrdiff_t numbers = 0;
   for (const SampleRecord& record : sample.records)
-    numbers += std::ranges::count_if(record.cells, is_csv_number);
+    numbers += std::ranges::count_if(record.cells, is_spelled_number);
   return numbers;
 }
 
@@ -210,15 +210,14 @@ Result<HeaderPlace> check_one_column(std::span<const CsvSample> samples,
   }
   if (!split) return HeaderPlace{.sample = &usual};
   const std::optional<HeaderPlace> certain = find_below_certain_titles(*split->sample);
-  HeaderPlace table = certain.value_or(*split);
+  const HeaderPlace table = certain.value_or(*split);
   const SampleRecord& header = table.record();
   const CsvTitles titles(table.sample->records, table.index);
   const std::string advice = "If " + shown_cell(usual.records.front().cells.front()) +
                              " is a title, use " + header_option(options, header) + ".";
-  if (!titles.speak_against_one_column())
-    return HeaderPlace{.sample = &usual,
-                       .other_reading = "The file is read as one column. " + advice};
-  if (certain && (titles.is_header_marked() || header.filled > 2)) return table;
+  if (certain && titles.speak_against_one_column() &&
+      (titles.is_header_marked() || header.filled > 2))
+    return table;
   return csv_line_error(header.line, " may be the header. " + advice +
                                          " If the file has one column, use " +
                                          separator_option(options, usual) + ".");
@@ -234,7 +233,7 @@ Result<HeaderPlace> check_padded_title(HeaderPlace place, const CsvOptions& opti
     std::size_t unnamed = first.filled == 0 ? other.filled : 0;
     for (std::size_t field = 1; field < std::min(other.used, first.cells.size()); ++field)
       unnamed += is_blank_cell(first.cells[field]) && !is_blank_cell(other.cells[field]) ? 1 : 0;
-    if (unnamed == 0 || is_csv_number(other.cells.front())) continue;
+    if (unnamed == 0 || is_spelled_number(other.cells.front())) continue;
     const bool is_above_values =
         i == 1 && records.size() > 2 && !has_value(other) && has_value(records[2]);
     if (unnamed * 2 < other.used && !other.follows_blank_row && !is_above_values) continue;

@@ -17,8 +17,6 @@ struct HeaderPlace {
   const CsvSample* sample = nullptr;
   // The records before this one are titles.
   std::size_t index = 0;
-  // A note that names a less likely header, or nothing.
-  std::string other_reading = {};
 
   const SampleRecord& record() const { return sample->records[index]; }
 };

@@ -8,6 +8,7 @@
 #include "common/csv/column_names.hpp"
 #include "common/csv/csv_formulas.hpp"
 #include "common/csv/csv_header.hpp"
+#include "common/values/primary_key.hpp"
 #include "core/text/line_ends.hpp"
 #include "core/util/ascii.hpp"
 #include "core/util/quoting.hpp"
@@ -78,11 +79,20 @@ Result<void> match_columns(CsvLayout& layout, const CsvOptions& options, const C
       return csv_line_error(layout.header_line,
                             " names " + quoted_name(target.names[*found]) + " twice.");
     }
-    layout.columns.push_back(
-        {.field = i, .name = target.names[*found], .header = header, .type = target.types[*found]});
+    layout.columns.push_back({.field = i,
+                              .name = target.names[*found],
+                              .header = header,
+                              .type = target.types[*found],
+                              .is_key = target.is_key(target.names[*found])});
   }
-  if (!layout.columns.empty()) return {};
-  return csv_line_error(layout.header_line, " names no column that can be written.");
+  if (layout.columns.empty())
+    return csv_line_error(layout.header_line, " names no column that can be written.");
+  for (const std::string& key : target.required_keys) {
+    if (!options.accepts_conversions &&
+        std::ranges::count(layout.columns, key, &CsvColumn::name) == 0)
+      return fail(missing_key(key));
+  }
+  return {};
 }
 
 // Returns true if the spaces after separators are no part of the values.
@@ -112,10 +122,12 @@ Result<CsvLayout> with_columns(CsvLayout layout, HeaderPlace place, const CsvOpt
                                const CsvTarget& target) {
   const SampleRecord& first = place.record();
   layout.syntax = place.sample->syntax;
-  layout.other_reading = place.other_reading;
   if (options.header_line == 0) {
     for (std::size_t i = 0; i < target.names.size(); ++i)
-      layout.columns.push_back({.field = i, .name = target.names[i], .type = target.types[i]});
+      layout.columns.push_back({.field = i,
+                                .name = target.names[i],
+                                .type = target.types[i],
+                                .is_key = target.is_key(target.names[i])});
     for (std::size_t i = 0; layout.is_new_table && i < first.cells.size(); ++i)
       layout.columns.push_back({.field = i, .name = numbered_name(i)});
     return layout;
@@ -135,9 +147,15 @@ Result<CsvLayout> with_columns(CsvLayout layout, HeaderPlace place, const CsvOpt
 
 }  // namespace
 
-void CsvTarget::add_column(std::string name, std::string type, bool is_generated) {
-  (is_generated ? generated : names).push_back(std::move(name));
-  if (!is_generated) types.push_back(std::move(type));
+CsvTarget CsvTarget::of(std::span<const ColumnDescription> columns, SqlDialect dialect) {
+  CsvTarget target{.dialect = dialect};
+  for (const ColumnDescription& column : columns) {
+    (column.generated ? target.generated : target.names).push_back(column.name);
+    if (!column.generated) target.types.push_back(column.type);
+    if (is_nullable_key(column, columns)) target.nullable_keys.push_back(column.name);
+    if (is_required_key(column, columns)) target.required_keys.push_back(column.name);
+  }
+  return target;
 }
 
 Result<CsvLayout> find_csv_layout(std::string_view text, bool is_whole, const CsvOptions& options,

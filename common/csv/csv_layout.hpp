@@ -1,14 +1,17 @@
 // Finds the separator and the header of a CSV file, and the column of each field.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "common/csv/csv_options.hpp"
 #include "common/csv/csv_reader.hpp"
+#include "core/data/table_description.hpp"
 #include "core/sql/sql_lexer.hpp"
 
 namespace quorate {
@@ -24,8 +27,14 @@ struct CsvTarget {
   std::vector<std::string> types = {};
   // The names of the others.
   std::vector<std::string> generated = {};
+  // The names for which is_nullable_key() holds, and is_required_key().
+  std::vector<std::string> nullable_keys = {};
+  std::vector<std::string> required_keys = {};
 
-  void add_column(std::string name, std::string type, bool is_generated);
+  static CsvTarget of(std::span<const ColumnDescription> columns, SqlDialect dialect);
+  bool is_key(const std::string& name) const {
+    return std::ranges::count(nullable_keys, name) != 0;
+  }
 };
 
 struct CsvColumn {
@@ -35,6 +44,7 @@ struct CsvColumn {
   // As the file has it; may be empty.
   std::string header = {};
   std::string type = {};
+  bool is_key = false;
 };
 
 struct CsvLayout {
@@ -51,8 +61,6 @@ struct CsvLayout {
   std::vector<std::size_t> generated_fields = {};
   // Empty if the file has no rows and no header.
   std::vector<CsvColumn> columns = {};
-  // A note that names another way to read the file, or nothing.
-  std::string other_reading = {};
 };
 
 // `text` is the start of the file, or all of it if `is_whole`. Errors: malformed_request,

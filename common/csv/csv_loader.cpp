@@ -1,26 +1,13 @@
 #include "common/csv/csv_loader.hpp"
 
-#include <charconv>
 #include <utility>
 
 namespace quorate {
 namespace {
 
-template <typename Number>
-Number parse_checked(std::string_view text) {
-  Number number = 0;
-  std::from_chars(text.data(), text.data() + text.size(), number);
-  return number;
-}
-
-void put_csv_value(ParameterRowsWriter& writer, const CsvValue& value) {
-  switch (value.kind) {
-    case CsvValue::Kind::null: return writer.put_null();
-    case CsvValue::Kind::text: return writer.put_text(value.text);
-    case CsvValue::Kind::blob: return writer.put_blob(value.text);
-    case CsvValue::Kind::integer: return writer.put(parse_checked<std::int64_t>(value.text));
-    case CsvValue::Kind::real: return writer.put(parse_checked<double>(value.text));
-  }
+void put_csv_value(ParameterRowsWriter& writer, const TextValue& value) {
+  if (value.kind == TextValue::Kind::text) return writer.put_text(value.text);
+  writer.put(to_value(value));
 }
 
 }  // namespace
@@ -68,7 +55,7 @@ Result<std::optional<RowBatch>> CsvLoader::take() {
       name_line(failure.error(), rows_.line());
       return failure;
     }
-    for (const CsvValue& value : (*row)->values) put_csv_value(writer_, value);
+    for (const TextValue& value : (*row)->values) put_csv_value(writer_, value);
     writer_.end_row();
     lines_.push_back(rows_.line());
   }

@@ -35,7 +35,7 @@ struct CsvOptions {
   // Whether one apostrophe before a formula is removed.
   std::optional<bool> unescapes_formulas = {};
   std::optional<BlobForm> blobs = {};
-  // Whether the database may round an integer, or make a number of a text.
+  // Whether a value that does not fit its column goes to the database as it is.
   bool accepts_conversions = false;
   // Every field goes to the database as text, whatever its column.
   bool keeps_text = false;

@@ -1,6 +1,7 @@
 #include "common/csv/csv_plan.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "core/util/ascii.hpp"
 #include "core/util/quoting.hpp"
@@ -11,6 +12,9 @@ std::string create_table_sql(const CsvPlan& plan, const std::string& table) {
   std::string definitions;
   for (const CsvColumn& column : plan.layout.columns) {
     std::string type = column.type;
+    // The rows API takes a column of this name for a counter, unless its type says otherwise.
+    if (equal_ignoring_case(column.name, "version"))
+      type = plan.dialect == SqlDialect::postgres ? "TEXT" : type.append(kDataTypeSuffix);
     // PostgreSQL's INTEGER and REAL have 32 bits.
     if (plan.dialect == SqlDialect::postgres && type != "TEXT")
       type = type == "REAL" ? "DOUBLE PRECISION" : type == "BLOB" ? "BYTEA" : "BIGINT";
@@ -29,8 +33,20 @@ std::string insert_sql(const CsvPlan& plan, const std::string& table) {
   return "INSERT INTO " + quoted_name(table) + " (" + names + ") VALUES (" + places + ")";
 }
 
-bool presumes_decimal_point(const CsvSyntax& syntax, const CsvColumn& column) {
-  return syntax.separator != ';' && !to_upper(column.type).contains("INT");
+ColumnConversion conversion_of(const CsvColumn& column, const CsvLayout& layout,
+                               const CsvOptions& options, SqlDialect dialect) {
+  ColumnConversion conversion(
+      column.name, column.type,
+      {.dialect = layout.is_new_table ? SqlDialect::sqlite : dialect,
+       .accepts_all = options.accepts_conversions,
+       .accept_option = options.spelled("conversions", "accept"),
+       .decimal_advice = "Name the decimal mark with " + options.spelled("decimal", "point") +
+                         " or " + options.spelled("decimal", "comma") + "."},
+      column.is_key);
+  conversion.spelling().decimal_mark = options.decimal_mark;
+  conversion.spelling().presumes_point &= layout.syntax.separator != ';';
+  conversion.spelling().groups_with_point = options.decimal_mark || layout.syntax.separator != ',';
+  return conversion;
 }
 
 std::string describe_new_columns(const CsvPlan& plan) {
@@ -50,16 +66,11 @@ bool may_header_be_row(const CsvPlan& plan) {
   });
 }
 
-std::string explain_ambiguous(const CsvOptions& options, const CsvColumn& column,
-                              std::string_view value) {
-  return shown_cell(value) + " in the column " + quoted_name(column.name) +
-         " may have a decimal mark or a thousands separator. Name the decimal mark with " +
-         options.spelled("decimal", "point") + " or " + options.spelled("decimal", "comma") + ".";
-}
-
-std::string explain_other_mark(const CsvColumn& column, std::string_view value, char decimal_mark) {
-  return shown_cell(value) + " does not fit the column " + quoted_name(column.name) +
-         ", whose numbers have a decimal " + (decimal_mark == '.' ? "point." : "comma.");
+std::unexpected<Error> failed_on_line(std::uint64_t line, Error error) {
+  const Error named = csv_line_error(line, ": " + error.message).error();
+  error.message = named.message;
+  error.line = named.line;
+  return std::unexpected(std::move(error));
 }
 
 }  // namespace quorate

@@ -4,13 +4,11 @@
 #include <utility>
 
 #include "core/text/line_ends.hpp"
-#include "core/text/utf8.hpp"
 
 namespace quorate {
 namespace {
 
 constexpr std::size_t kLongRecordBytes = 256UL * 1024;
-constexpr std::size_t kShownCellBytes = 60;
 
 }  // namespace
 
@@ -110,12 +108,6 @@ std::unexpected<Error> csv_line_error(std::uint64_t line, std::string_view text)
 bool is_blank_cell(std::string_view text) {
   // Old programs end a file with Ctrl-Z.
   return std::ranges::all_of(text, [](char c) { return c == ' ' || c == '\t' || c == '\x1A'; });
-}
-
-std::string shown_cell(std::string_view text) {
-  const std::string_view start =
-      text.substr(0, utf8_prefix_length(text.substr(0, kShownCellBytes)));
-  return "\"" + std::string(start) + (start.size() < text.size() ? "…\"" : "\"");
 }
 
 }  // namespace quorate

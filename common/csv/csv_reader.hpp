@@ -7,6 +7,7 @@
 #include <string_view>
 #include <vector>
 
+#include "common/values/shown_cell.hpp"
 #include "core/util/error.hpp"
 
 namespace quorate {
@@ -69,7 +70,5 @@ std::unexpected<Error> csv_line_error(std::uint64_t line, std::string_view text)
 
 // Returns true if the text has nothing but spaces.
 bool is_blank_cell(std::string_view text);
-// Returns the start of a value in quotes, for a message.
-std::string shown_cell(std::string_view text);
 
 }  // namespace quorate

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/csv/csv_number.hpp"
 #include "common/csv/csv_writer.hpp"
+#include "common/values/spelled_number.hpp"
 
 namespace quorate {
 namespace {
@@ -23,7 +23,7 @@ bool quotes_needlessly(const CsvLayout& layout) {
 // show if all names need quotes. And a first line that begins with a number may be a row itself.
 bool may_row_equal_header(const CsvLayout& layout) {
   return (std::ranges::count(layout.is_name_quoted, false) == 0 && !quotes_needlessly(layout)) ||
-         (layout.is_new_table && is_csv_number(layout.header.front()));
+         (layout.is_new_table && is_spelled_number(layout.header.front()));
 }
 
 }  // namespace
@@ -50,6 +50,9 @@ Result<const CsvRecord*> CsvRecords::next() {
     if (!record || *record == nullptr) return record;
     const Result<bool> is_skipped = skip(**record);
     if (!is_skipped) return fail(is_skipped);
+    follows_mark_ = std::ranges::any_of((*record)->fields, [](const CsvField& field) {
+      return field.is_quoted && !may_need_quotes(field.text, false);
+    });
     if (*is_skipped) continue;
     if (auto fits = check_width(**record); !fits) return fail(fits);
     return record;
@@ -89,6 +92,13 @@ Result<bool> CsvRecords::skip(const CsvRecord& record) {
       return count_skipped(empty_rows_, record, "empty");
     const bool is_null = std::ranges::all_of(
         fields, [](const CsvField& field) { return field.text.empty() && !field.is_quoted; });
+    if (is_null && follows_mark_ && !options_.skips_empty_rows && width_ > 1 &&
+        layout_.syntax.separator == ',' &&
+        (layout_.header.empty() || std::ranges::count(layout_.is_name_quoted, false) != 0)) {
+      return csv_line_error(record.line, " may be an export's row of NULLs. Choose with " +
+                                             options_.spelled("empty_rows", "keep") + " or " +
+                                             options_.spelled("empty_rows", "skip") + ".");
+    }
     if (!options_.skips_empty_rows && width_ > 1 &&
         (is_null || (fields.size() == width_ && quotes_needlessly(layout_)))) {
       has_skipped_nulls_ = true;

@@ -61,6 +61,8 @@ class CsvRecords {
   // Rows that have only separators were left out, although no option says so.
   bool has_skipped_nulls_ = false;
   std::string title_texts_;
+  // The last record has needless quotes, as an export's line before a row of NULLs.
+  bool follows_mark_ = false;
 };
 
 }  // namespace quorate

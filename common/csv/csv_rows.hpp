@@ -6,23 +6,15 @@
 #include <string_view>
 #include <vector>
 
-#include "common/csv/column_guard.hpp"
 #include "common/csv/column_survey.hpp"
 #include "common/csv/csv_plan.hpp"
 #include "common/csv/csv_records.hpp"
 
 namespace quorate {
 
-struct CsvValue {
-  enum class Kind : std::uint8_t { null, text, integer, real, blob };
-  Kind kind = Kind::null;
-  // A number is written as in JSON, or is an infinity. A BLOB is its bytes.
-  std::string_view text = {};
-};
-
 struct CsvRow {
   // One for each column of the plan.
-  std::vector<CsvValue> values;
+  std::vector<TextValue> values;
   const CsvRecord* record = nullptr;
 };
 
@@ -43,19 +35,18 @@ class CsvRows {
   std::vector<std::string> notes() const;
 
  private:
-  Result<CsvValue> to_value(std::size_t column, const CsvField& field);
-  Result<CsvValue> to_blob(std::size_t column, const CsvField& field);
-  Result<CsvValue> to_number(std::size_t column, std::string_view field);
-  Result<std::optional<CsvNumber>> read_number(std::size_t column, std::string_view text);
+  Result<TextValue> convert(std::size_t column, const CsvField& field);
+  Result<TextValue> to_blob(std::size_t column, const CsvField& field);
+  Result<TextValue> to_inferred_number(std::size_t column, std::string_view field);
 
   CsvPlan plan_;
   CsvRecords records_;
   CsvRow row_;
   // For each column: its number or BLOB in this row, and its first value that stays text
-  // although the column is for something else.
+  // although the column is for BLOBs.
   std::vector<std::string> converted_;
   std::vector<ColumnSurvey::Example> strays_;
-  std::vector<ColumnGuard> guards_;
+  std::vector<ColumnConversion> conversions_;
 };
 
 }  // namespace quorate

@@ -16,14 +16,11 @@ bool is_blob_type(std::string_view declared) {
   return to_upper(declared).contains("BLOB") || equal_ignoring_case(declared, "bytea");
 }
 
-// For a column that is not numeric.
 Result<ColumnRule> plan_declared(const CsvPlan& plan, const CsvColumn& column,
-                                 const BlobSurvey& blobs) {
+                                 const BlobSurvey& blobs, ColumnRule rule) {
   const std::string type = to_upper(column.type);
-  if (type == "BOOL" || type == "BOOLEAN") return ColumnRule{.kind = ColumnRule::Kind::boolean};
   const bool takes_anything = type.empty() || type == "ANY";
-  if (plan.options.blobs == BlobForm::text || (!takes_anything && !is_blob_type(type)))
-    return ColumnRule{};
+  if (plan.options.blobs == BlobForm::text || (!takes_anything && !is_blob_type(type))) return rule;
   const Result<BlobForm> form =
       takes_anything ? BlobForm::literal : blobs.form(plan.options, column);
   if (!form) return fail(form);
@@ -31,10 +28,13 @@ Result<ColumnRule> plan_declared(const CsvPlan& plan, const CsvColumn& column,
 }
 
 // Chooses the column's decimal mark. Returns the error if its numbers have no certain meaning.
-Result<void> choose_mark(const CsvPlan& plan, const CsvColumn& column, const ColumnSurvey& survey,
-                         std::optional<char> of_file, ColumnRule& rule) {
-  std::optional<char>& mark = rule.decimal_mark;
-  mark = plan.options.decimal_mark;
+Result<void> choose_mark(const ColumnSurvey& survey, std::optional<char> of_file,
+                         ColumnConversion& conversion) {
+  const auto check = [](ColumnConversion reading, const Example& value) -> Result<void> {
+    auto number = reading.read_number(value.text);
+    return number ? Result<void>() : failed_on_line(value.line, std::move(number.error()));
+  };
+  std::optional<char>& mark = conversion.spelling().decimal_mark;
   if (!mark && (survey.point.misfit || survey.comma.misfit)) {
     const bool is_comma_first =
         !survey.comma.misfit ||
@@ -43,19 +43,16 @@ Result<void> choose_mark(const CsvPlan& plan, const CsvColumn& column, const Col
   }
   if (!mark && survey.ambiguous) {
     mark = of_file;
-    if (!mark && !survey.ambiguous_comma && presumes_decimal_point(plan.layout.syntax, column))
-      mark = '.';
-    const Example& shown = survey.ambiguous_comma ? survey.ambiguous_comma : survey.ambiguous;
+    if (!mark && !survey.ambiguous_comma && conversion.spelling().presumes_point) mark = '.';
     if (!mark)
-      return csv_line_error(shown.line, ": " + explain_ambiguous(plan.options, column, shown.text));
+      return check(conversion, survey.ambiguous_comma ? survey.ambiguous_comma : survey.ambiguous);
   }
-  // An export has 1.234 for a fraction, and may have a text such as 1,5 beside it.
-  if (const Example& shown = survey.ambiguous_point;
-      shown && mark == ',' && !plan.options.decimal_mark && plan.layout.syntax.separator == ',')
-    return csv_line_error(shown.line, ": " + explain_ambiguous(plan.options, column, shown.text));
+  conversion.spelling().groups_with_point |= survey.groups_with_point;
+  if (survey.ambiguous_point) {
+    if (auto certain = check(conversion, survey.ambiguous_point); !certain) return certain;
+  }
   const Example& misfit = survey.with(mark.value_or('.')).misfit;
-  if (!misfit) return {};
-  return csv_line_error(misfit.line, ": " + explain_other_mark(column, misfit.text, *mark));
+  return misfit ? check(conversion, misfit) : Result<void>();
 }
 
 // Returns the value that keeps a new column from being numeric, or null.
@@ -74,47 +71,36 @@ void note_padding(CsvPlan& plan, const std::string& subject, const Example& padd
       plan.options.spelled("types", std::string(plan.rules.size(), ',') + "TEXT") + ".");
 }
 
-// Sets the type of the column if it has none, and returns its rule.
-Result<ColumnRule> plan_column(CsvPlan& plan, CsvColumn& column, const ColumnSurvey& survey,
-                               const BlobSurvey& blobs, std::optional<char> mark_of_file) {
-  if (plan.options.keeps_text) {
-    if (plan.layout.is_new_table && column.type.empty()) column.type = "TEXT";
-    return ColumnRule{};
-  }
-  if (plan.layout.is_new_table && column.type.empty() && blobs.has_only_literals() &&
-      plan.options.blobs != BlobForm::text)
-    column.type = "BLOB";
-  const bool is_inferred = plan.layout.is_new_table && column.type.empty();
-  if (!is_inferred && !is_numeric_type(column.type)) return plan_declared(plan, column, blobs);
-  ColumnRule rule{.kind = ColumnRule::Kind::declared_number};
-  const Result<void> certain = choose_mark(plan, column, survey, mark_of_file, rule);
-  if (!certain && !is_inferred) return fail(certain);
-  const ColumnSurvey::Reading& reading = survey.with(rule.decimal_mark.value_or('.'));
+// Gives a new column the type that changes none of its values.
+ColumnRule::Kind infer_type(CsvPlan& plan, CsvColumn& column, const ColumnSurvey& survey,
+                            const ColumnSurvey::Reading& reading, const Result<void>& certain) {
   const std::string subject = "The column " + quoted_name(column.name);
-  if (is_inferred) {
-    column.type = "TEXT";
-    if (survey.numbers == 0 || survey.numbers < survey.texts) return ColumnRule{};
-    if (const Example* const obstacle = find_obstacle(survey, reading)) {
-      plan.notes.push_back(subject + " is TEXT, to keep " + shown_cell(obstacle->text) +
-                           " on line " + std::to_string(obstacle->line) + " as it is.");
-      return ColumnRule{};
-    }
-    if (!certain) {
-      plan.notes.push_back(subject + " is TEXT. " + certain.error().message);
-      return ColumnRule{};
-    }
-    column.type = reading.fraction ? "REAL" : "INTEGER";
-    rule.kind = reading.fraction ? ColumnRule::Kind::real : ColumnRule::Kind::integer;
-    if (reading.has_odd_padding()) note_padding(plan, subject, reading.padded);
+  column.type = "TEXT";
+  if (survey.numbers == 0 || survey.numbers < survey.texts) return ColumnRule::Kind::text;
+  if (const Example* const obstacle = find_obstacle(survey, reading)) {
+    plan.notes.push_back(subject + " is TEXT, to keep " + shown_cell(obstacle->text) + " on line " +
+                         std::to_string(obstacle->line) + " as it is.");
+    return ColumnRule::Kind::text;
   }
-  const bool has_commas = rule.decimal_mark == ',' && reading.fraction;
-  if (const Example& shown = has_commas ? reading.fraction : reading.grouped) {
-    const auto number = read_csv_number(shown.text, rule.decimal_mark.value_or('.'));
-    plan.notes.push_back(
-        subject + (has_commas ? " has decimal commas" : " has thousands separators") +
-        (number ? ": " + shown_cell(shown.text) + " is " + number->plain : "") + ".");
+  if (!certain) {
+    plan.notes.push_back(subject + " is TEXT. " + certain.error().message);
+    return ColumnRule::Kind::text;
   }
-  return rule;
+  column.type = reading.fraction ? "REAL" : "INTEGER";
+  if (reading.has_odd_padding()) note_padding(plan, subject, reading.padded);
+  return reading.fraction ? ColumnRule::Kind::real : ColumnRule::Kind::integer;
+}
+
+void note_numbers(CsvPlan& plan, const CsvColumn& column, const ColumnSurvey::Reading& reading,
+                  char mark) {
+  const bool has_commas = mark == ',' && reading.fraction;
+  const Example& shown = has_commas ? reading.fraction : reading.grouped;
+  if (!shown) return;
+  const auto number = read_spelled_number(shown.text, mark);
+  plan.notes.push_back("The column " + quoted_name(column.name) +
+                       (has_commas ? " has decimal commas" : " has thousands separators") +
+                       (number ? ": " + shown_cell(shown.text) + " is " + number->plain : "") +
+                       ".");
 }
 
 void note_layout(CsvPlan& plan) {
@@ -123,12 +109,11 @@ void note_layout(CsvPlan& plan) {
     plan.notes.push_back("The separator is a " +
                          std::string(separator_name(layout.syntax.separator)) + ".");
   if (layout.syntax.skips_spaces) plan.notes.emplace_back("Skipped the spaces after separators.");
-  if (!layout.other_reading.empty()) plan.notes.push_back(layout.other_reading);
   for (const std::size_t field : layout.generated_fields) {
     plan.notes.push_back("Skipped the values of " + quoted_name(layout.header[field]) +
                          ", which the table computes itself.");
   }
-  if (layout.is_new_table && !layout.header.empty() && is_csv_number(layout.header.front())) {
+  if (layout.is_new_table && !layout.header.empty() && is_spelled_number(layout.header.front())) {
     plan.notes.push_back("Line " + std::to_string(layout.header_line) +
                          " is taken for the header. If it is a row, use " +
                          plan.options.spelled("header_line", "0") + ".");
@@ -152,11 +137,12 @@ Result<void> CsvSurvey::begin(bool is_whole) {
   escapes_ = FormulaEscapes(layout_, options_);
   columns_.resize(layout_.columns.size());
   blobs_.resize(layout_.columns.size());
+  undecided_.resize(layout_.columns.size());
   for (std::size_t i = 0; i < layout_.columns.size(); ++i) {
-    const std::string& type = layout_.columns[i].type;
-    if (layout_.is_new_table || is_numeric_type(type)) numeric_columns_.push_back(i);
-    if (layout_.is_new_table || is_blob_type(type)) blob_columns_.push_back(i);
-    guards_.emplace_back(layout_.columns[i], layout_, target_.dialect, options_);
+    const CsvColumn& column = layout_.columns[i];
+    conversions_.push_back(conversion_of(column, layout_, options_, target_.dialect));
+    if (layout_.is_new_table || is_numeric(conversions_[i].kind())) numeric_columns_.push_back(i);
+    if (layout_.is_new_table || is_blob_type(column.type)) blob_columns_.push_back(i);
   }
   return add_records(std::exchange(start_, {}), is_whole);
 }
@@ -174,23 +160,79 @@ Result<void> CsvSurvey::add_records(std::string_view text, bool is_last) {
       const std::size_t field = layout_.columns[column].field;
       return field < fields.size() ? fields[field] : CsvField{};
     };
-    for (std::size_t i = 0; i < guards_.size(); ++i) {
-      std::string_view value = field_of(i).text;
-      if (is_escaped && is_escaped_formula(value)) value.remove_prefix(1);
-      if (auto kept = guards_[i].check((*record)->line, value); !kept) return kept;
+    for (std::size_t i = 0; i < conversions_.size(); ++i) {
+      CsvField field = field_of(i);
+      if (is_escaped && is_escaped_formula(field.text)) field.text.remove_prefix(1);
+      if (auto fits = try_conversion(i, (*record)->line, field); !fits) return fits;
     }
     for (const std::size_t i : numeric_columns_) columns_[i].add((*record)->line, field_of(i).text);
     for (const std::size_t i : blob_columns_) blobs_[i].add((*record)->line, field_of(i));
   }
 }
 
-std::optional<char> CsvSurvey::mark_of_file() const {
+Result<void> CsvSurvey::try_conversion(std::size_t column, std::uint64_t line,
+                                       const CsvField& field) {
+  ColumnConversion& conversion = conversions_[column];
+  Result<TextValue> fits = field.text.empty() && !field.is_quoted
+                               ? conversion.from_null()
+                               : conversion.from_text(field.text);
+  if (fits) return {};
+  if (field.text.empty() || !conversion.is_undecided())
+    return failed_on_line(line, std::move(fits.error()));
+  undecided_[column].note(line, field.text);
+  return {};
+}
+
+ColumnSpelling CsvSurvey::spelling_of_file() {
   std::set<char> marks;
   for (const ColumnSurvey& column : columns_) {
     const std::optional<char> mark = column.evident_mark();
     if (mark && find_obstacle(column, column.with(*mark)) == nullptr) marks.insert(*mark);
   }
-  return marks.size() == 1 ? std::optional(*marks.begin()) : std::nullopt;
+  std::set<DateOrder> orders;
+  for (ColumnConversion& conversion : conversions_) {
+    if (const auto order = conversion.spelling().date_order) orders.insert(*order);
+  }
+  return {.decimal_mark = marks.size() == 1 ? std::optional(*marks.begin()) : std::nullopt,
+          .date_order = orders.size() == 1 ? std::optional(*orders.begin()) : std::nullopt};
+}
+
+Result<ColumnRule> CsvSurvey::plan_column(CsvPlan& plan, CsvColumn& column, std::size_t place,
+                                          const ColumnSpelling& of_file) {
+  const bool is_new = layout_.is_new_table && column.type.empty();
+  if (options_.keeps_text) {
+    if (is_new) column.type = "TEXT";
+    return ColumnRule{};
+  }
+  if (is_new && blobs_[place].has_only_literals() && options_.blobs != BlobForm::text)
+    column.type = "BLOB";
+  const bool is_inferred = is_new && column.type.empty();
+  ColumnConversion conversion = conversion_of(column, layout_, options_, target_.dialect);
+  ColumnSpelling& spelling = conversion.spelling();
+  spelling.is_settled = true;
+  spelling.date_order = conversions_[place].spelling().date_order;
+  if (!spelling.date_order) spelling.date_order = of_file.date_order;
+  ColumnRule rule{.kind = ColumnRule::Kind::declared};
+  if (is_inferred || is_numeric(conversion.kind())) {
+    const ColumnSurvey& survey = columns_[place];
+    const Result<void> certain = choose_mark(survey, of_file.decimal_mark, conversion);
+    if (!certain && !is_inferred) return fail(certain);
+    const char mark = spelling.decimal_mark.value_or('.');
+    if (is_inferred) rule.kind = infer_type(plan, column, survey, survey.with(mark), certain);
+    if (rule.kind == ColumnRule::Kind::text) return rule;
+    note_numbers(plan, column, survey.with(mark), mark);
+  }
+  if (const Example& first = undecided_[place]) {
+    if (auto fits = conversion.from_text(first.text); !fits)
+      return failed_on_line(first.line, std::move(fits.error()));
+  }
+  if (spelling.date_order && conversion.kind() == ColumnKind::date) {
+    plan.notes.push_back("The dates of the column " + quoted_name(column.name) +
+                         " begin with the " +
+                         (spelling.date_order == DateOrder::day_first ? "day." : "month."));
+  }
+  rule.spelling = spelling;
+  return is_inferred ? rule : plan_declared(plan, column, blobs_[place], rule);
 }
 
 Result<CsvPlan> CsvSurvey::plan() {
@@ -200,7 +242,7 @@ Result<CsvPlan> CsvSurvey::plan() {
       .options = options_, .layout = layout_, .dialect = target_.dialect, .escapes = escapes_};
   plan.layout.columns.clear();
   note_layout(plan);
-  const std::optional<char> mark = mark_of_file();
+  const ColumnSpelling of_file = spelling_of_file();
   for (std::size_t i = 0; i < columns_.size(); ++i) {
     CsvColumn column = layout_.columns[i];
     if (layout_.is_new_table && layout_.header_line != 0 && is_blank_cell(column.header)) {
@@ -214,7 +256,7 @@ Result<CsvPlan> CsvSurvey::plan() {
     }
     const std::size_t place = plan.layout.columns.size();
     if (layout_.is_new_table && place < options_.types.size()) column.type = options_.types[place];
-    const Result<ColumnRule> rule = plan_column(plan, column, columns_[i], blobs_[i], mark);
+    const Result<ColumnRule> rule = plan_column(plan, column, i, of_file);
     if (!rule) return fail(rule);
     if (rule->blob_form == BlobForm::base64 && !options_.blobs && !blobs_[i].is_empty())
       plan.notes.push_back("The column " + quoted_name(column.name) + " is read as base64.");

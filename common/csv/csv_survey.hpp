@@ -7,7 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "common/csv/column_guard.hpp"
 #include "common/csv/column_survey.hpp"
 #include "common/csv/csv_blob.hpp"
 #include "common/csv/csv_plan.hpp"
@@ -30,7 +29,12 @@ class CsvSurvey {
  private:
   Result<void> begin(bool is_whole);
   Result<void> add_records(std::string_view text, bool is_last);
-  std::optional<char> mark_of_file() const;
+  Result<void> try_conversion(std::size_t column, std::uint64_t line, const CsvField& field);
+  // Returns what the columns agree on.
+  ColumnSpelling spelling_of_file();
+  // Gives the column its type if it has none.
+  Result<ColumnRule> plan_column(CsvPlan& plan, CsvColumn& column, std::size_t place,
+                                 const ColumnSpelling& of_file);
 
   CsvOptions options_;
   CsvTarget target_;
@@ -42,7 +46,9 @@ class CsvSurvey {
   // One of each for every column of the layout, and the indexes of the columns that they look at.
   std::vector<ColumnSurvey> columns_;
   std::vector<BlobSurvey> blobs_;
-  std::vector<ColumnGuard> guards_;
+  std::vector<ColumnConversion> conversions_;
+  // The first value that had two readings when it came.
+  std::vector<ColumnSurvey::Example> undecided_;
   std::vector<std::size_t> numeric_columns_;
   std::vector<std::size_t> blob_columns_;
 };

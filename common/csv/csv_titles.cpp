@@ -4,7 +4,7 @@
 #include <ranges>
 #include <set>
 
-#include "common/csv/csv_number.hpp"
+#include "common/values/spelled_number.hpp"
 #include "core/util/ascii.hpp"
 
 namespace quorate {
@@ -13,7 +13,7 @@ namespace {
 bool looks_like_value(std::string_view cell) {
   cell = trim_blanks(cell);
   if (cell.empty()) return false;
-  return is_digit(cell.front()) || is_csv_number(cell) || cell.substr(1).contains('@') ||
+  return is_digit(cell.front()) || is_spelled_number(cell) || cell.substr(1).contains('@') ||
          cell.contains("://") || (is_digit(cell.back()) && std::ranges::none_of(cell, is_letter));
 }
 
@@ -26,14 +26,14 @@ bool is_year(std::string_view cell) {
 bool is_name(const SampleRecord& header, std::size_t field, std::span<const SampleRecord> rows) {
   const std::string& cell = header.cells[field];
   if (!looks_like_value(cell)) return true;
-  if (field == 0 || (is_csv_number(cell) && !is_year(cell))) return false;
+  if (field == 0 || (is_spelled_number(cell) && !is_year(cell))) return false;
   std::size_t alike = 0;
   std::size_t others = 0;
   for (const SampleRecord& row : rows) {
     if (field >= row.used || is_blank_cell(row.cells[field])) continue;
     const std::string& below = row.cells[field];
     const bool is_alike =
-        is_year(cell) ? is_year(below) : looks_like_value(below) && !is_csv_number(below);
+        is_year(cell) ? is_year(below) : looks_like_value(below) && !is_spelled_number(below);
     ++(is_alike ? alike : others);
   }
   return alike <= others;
@@ -56,7 +56,7 @@ CsvTitles::CsvTitles(std::span<const SampleRecord> records, std::size_t header)
     const bool is_prose =
         title.filled > 1 && title.cells[1].starts_with(' ') && !header_.is_spaced();
     has_phrase_ = has_phrase_ || first.contains(' ');
-    has_number_ = has_number_ || (is_csv_number(first) && !is_year(first));
+    has_number_ = has_number_ || (is_spelled_number(first) && !is_year(first));
     wide_lines_ += title.filled > 1 && !is_prose && !first.ends_with(':') ? 1 : 0;
     most_used_ = std::max(most_used_, title.used);
   }

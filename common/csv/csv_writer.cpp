@@ -22,7 +22,7 @@ bool CsvWriter::needs_quotes(const CsvCell& cell, std::size_t width) const {
   if (cell.kind != CsvCell::Kind::text) return false;
   if (options_.escapes_formulas && hides_formula(text)) return true;
   // Below a header with commas, other separators mislead nobody.
-  const bool is_name = header_.empty();
+  const bool is_name = header_.empty() && options_.has_header;
   return is_name || width == 1 ? may_need_quotes(text, is_name) : is_blob_literal(text);
 }
 
@@ -35,19 +35,36 @@ void CsvWriter::append_line(std::string& out, std::vector<CsvCell>& cells) {
     ++escaped_;
   }
   // Without quotes, a row that equals the header looks like the start of another file.
-  const bool equals_header = cells.size() > 1 &&
-                             std::ranges::equal(cells, header_, {}, &CsvCell::text, &CsvCell::text);
-  const bool quotes_all = !header_.empty() && (equals_header || escaped_ != escaped_before);
+  const bool equals_header =
+      cells.size() > 1 && std::ranges::equal(cells, header_, {}, &CsvCell::text, &CsvCell::text);
+  const bool is_header = header_.empty() && options_.has_header;
+  const bool quotes_all = !is_header && (equals_header || escaped_ != escaped_before);
+  const bool is_null =
+      std::ranges::count(cells, CsvCell::Kind::null, &CsvCell::kind) == std::ssize(cells);
+  if (is_null && cells.size() > 1 && plain_end_ != 0)
+    held_.insert(plain_end_, 1, '"').insert(plain_begin_, 1, '"');
+  finish(out);
   for (const CsvCell& cell : cells) {
-    if (&cell != &cells.front()) out += options_.separator;
+    if (&cell != &cells.front()) held_ += options_.separator;
     if (cell.kind == CsvCell::Kind::null) continue;
-    if (needs_quotes(cell, cells.size()) || (quotes_all && !is_blob_literal(cell.text)))
-      append_quoted(out, cell.text, '"');
-    else
-      out += cell.text;
+    if (needs_quotes(cell, cells.size()) || (quotes_all && !is_blob_literal(cell.text))) {
+      append_quoted(held_, cell.text, '"');
+      continue;
+    }
+    if (plain_end_ == 0 && !may_need_quotes(cell.text, false)) {
+      plain_begin_ = held_.size();
+      plain_end_ = plain_begin_ + cell.text.size();
+    }
+    held_ += cell.text;
   }
-  out += options_.line_end;
-  if (header_.empty()) header_ = cells;
+  held_ += options_.line_end;
+  if (is_header) header_ = cells;
+}
+
+void CsvWriter::finish(std::string& out) {
+  out += held_;
+  held_.clear();
+  plain_end_ = 0;
 }
 
 }  // namespace quorate

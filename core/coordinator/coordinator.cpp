@@ -5,6 +5,7 @@
 
 #include "core/coordinator/coordinator_routing.hpp"
 #include "core/coordinator/stored_key.hpp"
+#include "core/coordinator/table_renames.hpp"
 #include "core/data/transaction_limit.hpp"
 #include "core/node/witness_node.hpp"
 #include "core/util/error_reason.hpp"
@@ -42,12 +43,20 @@ const CoreLimits& MultiDbCoordinator::limits() const {
 
 void MultiDbCoordinator::write(Transaction transaction, WriteOptions options,
                                Callback<WriteReceipt> done) {
+  if (!renames_tables(transaction))
+    return send_write(std::move(transaction), std::move(options), std::move(done));
+  write_with_renames(*this, std::move(transaction), std::move(options),
+                     std::bind_front(&MultiDbCoordinator::send_write, this), std::move(done));
+}
+
+void MultiDbCoordinator::send_write(Transaction transaction, WriteOptions options,
+                                    Callback<WriteReceipt> done) {
   if (transaction.id.empty()) transaction.id = make_id(impl_->options.executor);
   transaction.rights = options.context.rights;
   transaction.login = options.context.login;
   transaction.user = options.context.user;
   if (transaction.key)
-    transaction.key->key = stored_key(options.context.user, std::move(transaction.key->key));
+    transaction.key->key = stored_key(options.context.account(), std::move(transaction.key->key));
   const std::size_t bytes = size_of(transaction);
   if (bytes > kMaxTransactionBytes) {
     return done(fail(ErrorCode::limit_exceeded, "The transaction takes " + std::to_string(bytes) +
@@ -180,7 +189,7 @@ void MultiDbCoordinator::verify(WriteOptions options, Callback<VerifyReport> don
 }
 
 void MultiDbCoordinator::find_key(std::string key, WriteOptions options, Callback<KeyState> done) {
-  impl_->ask({.body = OutcomeCall{.key = stored_key(options.context.user, std::move(key))},
+  impl_->ask({.body = OutcomeCall{.key = stored_key(options.context.account(), std::move(key))},
               .deadline_us = to_us(options.deadline),
               .done =
                   [done = std::move(done)](Result<CallResponse> answer) mutable {

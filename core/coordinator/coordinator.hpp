@@ -113,6 +113,8 @@ class MultiDbCoordinator final : public Database, public Cluster, public Databas
   void detach(const std::string& id);
 
  private:
+  void send_write(Transaction transaction, WriteOptions options, Callback<WriteReceipt> done);
+
   struct Routing;
   class RoutedDatabase;
   std::shared_ptr<Routing> impl_;

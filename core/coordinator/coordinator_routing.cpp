@@ -25,7 +25,7 @@ Result<WriteReceipt> doubted(Result<WriteReceipt> result) {
   const bool is_open = !result && result.error().outcome == Outcome::not_applied;
   if (!is_open || is_conclusive(result.error().code)) return result;
   result.error().outcome = Outcome::unknown;
-  result.error().message += " If there was an earlier attempt, it may have been applied.";
+  result.error().message += kEarlierAttempt;
   return result;
 }
 
@@ -148,7 +148,8 @@ void MultiDbCoordinator::Routing::submit(Submission&& submission) {
     if (r || count == 1 || holds_for_each(r.error()))
       (r ? self->decided : self->refused[static_cast<std::size_t>(r.error().code)]) += count;
     if (sequence != 0 && self->sequences.finish(sequence)) self->start_over(sequence);
-    done(has_key ? doubted(std::move(r)) : std::move(r));
+    if (has_key && !r && !is_conclusive(r.error().code)) allow_for_earlier_attempt(r.error());
+    done(std::move(r));
     self->finish_one(database, bytes);
   };
   if (!is_accepted) {

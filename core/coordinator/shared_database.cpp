@@ -6,6 +6,7 @@
 
 #include "core/coordinator/shared_database_impl.hpp"
 #include "core/coordinator/stored_key.hpp"
+#include "core/coordinator/table_renames.hpp"
 #include "core/util/guaranteed_callback.hpp"
 
 namespace quorate {
@@ -66,6 +67,14 @@ bool SharedDatabase::stop(std::chrono::milliseconds grace) {
 
 void SharedDatabase::write(Transaction transaction, WriteOptions options,
                            Callback<WriteReceipt> done) {
+  if (!renames_tables(transaction))
+    return send_write(std::move(transaction), std::move(options), std::move(done));
+  write_with_renames(*this, std::move(transaction), std::move(options),
+                     std::bind_front(&SharedDatabase::send_write, this), std::move(done));
+}
+
+void SharedDatabase::send_write(Transaction transaction, WriteOptions options,
+                                Callback<WriteReceipt> done) {
   if (transaction.id.empty()) {
     transaction.id =
         to_string(Digest{.high = impl_->writers.random(), .low = impl_->writers.random()});
@@ -88,7 +97,7 @@ void SharedDatabase::write(Transaction transaction, WriteOptions options,
   }
   transaction.rights = options.context.rights;
   if (transaction.key)
-    transaction.key->key = stored_key(options.context.user, std::move(transaction.key->key));
+    transaction.key->key = stored_key(options.context.account(), std::move(transaction.key->key));
   impl_->submit({.transaction = std::move(transaction),
                  .deadline = options.deadline,
                  .is_abandoned = options.context.is_abandoned,
@@ -96,7 +105,7 @@ void SharedDatabase::write(Transaction transaction, WriteOptions options,
 }
 
 void SharedDatabase::find_key(std::string key, WriteOptions options, Callback<KeyState> done) {
-  impl_->readers.post([this, key = stored_key(options.context.user, std::move(key)),
+  impl_->readers.post([this, key = stored_key(options.context.account(), std::move(key)),
                        done = GuaranteedCallback<KeyState>(std::move(done))]() mutable {
     auto session = impl_->borrow_session();
     if (!session) return done(fail(session));

@@ -79,6 +79,8 @@ class SharedDatabase final : public Database, public Cluster {
   bool stop(std::chrono::milliseconds grace);
 
  private:
+  void send_write(Transaction transaction, WriteOptions options, Callback<WriteReceipt> done);
+
   struct Impl;
   explicit SharedDatabase(std::unique_ptr<Impl> impl);
   std::unique_ptr<Impl> impl_;

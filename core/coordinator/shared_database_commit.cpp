@@ -6,6 +6,7 @@
 #include "core/coordinator/shared_database_impl.hpp"
 #include "core/coordinator/stored_key.hpp"
 #include "core/runtime/task_end.hpp"
+#include "core/util/error_reason.hpp"
 #include "core/wire/outcome_codec.hpp"
 
 namespace quorate {
@@ -19,9 +20,9 @@ constexpr std::chrono::seconds kKeyConfirmTime{1};
 }  // namespace
 
 // An earlier request with the same key may have been applied, or may still be.
-Outcome SharedDatabase::Impl::outcome_of(const Pending& pending, const Error& error) {
-  const bool is_open = pending.transaction.key && !pending.is_key_free && is_retryable(error.code);
-  return is_open && error.outcome == Outcome::not_applied ? Outcome::unknown : error.outcome;
+void SharedDatabase::Impl::doubt_if_open(const Pending& pending, Error& error) {
+  if (pending.transaction.key && !pending.is_key_free && is_retryable(error.code))
+    allow_for_earlier_attempt(error);
 }
 
 SharedDatabase::Impl::Attempt SharedDatabase::Impl::try_once(StorageEngine& session,
@@ -124,7 +125,7 @@ std::optional<Result<WriteReceipt>> SharedDatabase::Impl::outcome_under_key(
   if (!bytes || !*bytes) return std::nullopt;
   Result<KeptOutcome> kept = decode_kept_outcome(**bytes);
   if (!kept) return fail(kept);
-  if (kept->request != key.request) {
+  if (!key.is_for(kept->request)) {
     return fail(ErrorCode::idempotency_key_reused,
                 "The Idempotency-Key \"" + sent_key(key.key) + "\" was used for another request.");
   }

@@ -93,7 +93,7 @@ struct SharedDatabase::Impl {
   std::optional<Result<WriteReceipt>> outcome_under_key(StorageEngine& session,
                                                         Pending& pending) const;
   Result<KeyState> state_of_key(StorageEngine& session, const std::string& key) const;
-  static Outcome outcome_of(const Pending& pending, const Error& error);
+  static void doubt_if_open(const Pending& pending, Error& error);
   // Completes the receipt of what the session has committed, once the mode allows.
   Result<WriteReceipt> acknowledge(const StorageEngine& session, WriteReceipt receipt,
                                    std::optional<ConsistencyMode> mode, Deadline deadline) const;

@@ -104,7 +104,7 @@ void SharedDatabase::Impl::submit(Pending pending) {
     }
   }
   if (refusal) {
-    refusal->outcome = outcome_of(pending, *refusal);
+    doubt_if_open(pending, *refusal);
     return pending.done(fail(std::move(*refusal)));
   }
   writers.post([this] { write_next(); });
@@ -122,7 +122,7 @@ void SharedDatabase::Impl::write_next() {
 }
 
 void SharedDatabase::Impl::answer(Pending& pending, Result<WriteReceipt> receipt) {
-  if (!receipt) receipt.error().outcome = outcome_of(pending, receipt.error());
+  if (!receipt) doubt_if_open(pending, receipt.error());
   ++(receipt ? decided : refused[static_cast<std::size_t>(receipt.error().code)]);
   std::exchange(pending.done, nullptr)(std::move(receipt));
   const std::lock_guard lock(queue_mutex);

@@ -28,6 +28,11 @@ struct RequestContext {
   SharedValue<Rights> rights = {};
   // nullopt if the rights do not depend on the accounts.
   SharedValue<Login> login = {};
+  // Tells the user from earlier ones of that name.
+  std::string account_mark = {};
+
+  // Who owns idempotency keys and open transactions.
+  std::string account() const { return user + account_mark; }
 };
 
 // Returns true for 1 to 128 visible ASCII characters.

@@ -115,7 +115,8 @@ const ColumnDescription* TableDescription::find_column(std::string_view column) 
 
 const ColumnDescription* TableDescription::version_column() const {
   const auto found = std::ranges::find_if(columns, is_version, &ColumnDescription::name);
-  return found == columns.end() || found->generated || found->key_position > 0 ? nullptr : &*found;
+  if (found == columns.end() || found->generated || found->key_position > 0) return nullptr;
+  return to_upper(found->type).ends_with(kDataTypeSuffix) ? nullptr : &*found;
 }
 
 std::vector<const ColumnDescription*> TableDescription::primary_key() const {

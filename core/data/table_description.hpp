@@ -13,6 +13,9 @@
 
 namespace quorate {
 
+// Ends the declared type of a column "version" that is no counter, as in INTEGER DATA.
+inline constexpr std::string_view kDataTypeSuffix = " DATA";
+
 struct ColumnDescription {
   std::string name;
   // As declared; may be empty.
@@ -56,7 +59,7 @@ struct TableDescription {
   // Returns the column with exactly this name, or null.
   const ColumnDescription* find_column(std::string_view column) const;
   // Returns the column "version" (case-insensitive) that optimistic locking uses as a counter.
-  // Returns null if there is none, or if it is generated or part of the primary key.
+  // Returns null if there is none, or if it is generated, data, or part of the primary key.
   const ColumnDescription* version_column() const;
   // Returns the columns of the primary key in key order.
   std::vector<const ColumnDescription*> primary_key() const;

@@ -49,10 +49,15 @@ struct Statement {
 struct IdempotencyKey {
   // 1 to 255 bytes.
   std::string key;
-  // Digest of the request. The key is only valid for this request.
+  // Digest of what the request means. The key is only valid for this request.
   Digest request;
   // How long the outcome is kept, in transaction time (core/data/transaction_time.hpp).
   std::int64_t keep_us = 0;
+  // Digest of its statements as they were sent, if that is another. Release 1.0 has stored outcomes
+  // with it.
+  std::optional<Digest> as_sent = {};
+
+  bool is_for(const Digest& stored) const { return stored == request || stored == as_sent; }
   bool operator==(const IdempotencyKey&) const = default;
 };
 
@@ -67,6 +72,8 @@ struct Transaction {
   // References that were not enforced are not checked at its end, either. For a dump, which must
   // load with the orphans that its database has.
   bool keeps_orphans = false;
+  // Its definitions may have strings in double quotes, as those of the dump's database do.
+  bool is_dump = false;
   // It is a step of a mount, or of a script or undo that runs from a file. See holds_writer().
   bool is_load = false;
   // Strengthens the cluster's mode for this transaction.

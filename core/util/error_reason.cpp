@@ -29,7 +29,8 @@ constexpr auto kReasonNames = std::to_array<std::string_view>({"",
                                                                "not_a_volume",
                                                                "database_is_volume",
                                                                "",
-                                                               "volume_not_ready"});
+                                                               "volume_not_ready",
+                                                               "attempt_refused"});
 
 std::string line_prefix(std::size_t line) {
   return "Line " + std::to_string(line) + ": ";
@@ -51,6 +52,13 @@ ErrorReason error_reason_named(std::string_view name) {
 
 std::unexpected<Error> fail(ErrorCode code, ErrorReason reason, std::string message) {
   return fail(Error{.code = code, .message = std::move(message), .reason = reason});
+}
+
+void allow_for_earlier_attempt(Error& error) {
+  if (error.outcome != Outcome::not_applied) return;
+  error.outcome = Outcome::unknown;
+  error.message += kEarlierAttempt;
+  if (to_string(error.reason).empty()) error.reason = ErrorReason::attempt_refused;
 }
 
 void name_line(Error& error, std::size_t line) {

@@ -56,7 +56,16 @@ enum class ErrorReason : std::uint8_t {
   accounts_lost,
   // As the volume and its hosts are, it cannot be moved or restored.
   volume_not_ready,
+  // This attempt was not applied. Only an earlier one with its idempotency key may be.
+  attempt_refused,
 };
+
+// Ends the message of an error whose outcome is unknown for the sake of an earlier attempt.
+inline constexpr std::string_view kEarlierAttempt =
+    " If there was an earlier attempt, it may have been applied.";
+
+// For the refusal of a request with an idempotency key: makes not_applied unknown.
+void allow_for_earlier_attempt(Error& error);
 
 // Returns the snake_case name that clients see. Empty for `none`, and for the reasons that the
 // server handles itself.

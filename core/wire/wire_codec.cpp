@@ -8,7 +8,7 @@
 
 namespace quorate {
 
-const WireVersions kWireVersions{.oldest = 13, .newest = 22};
+const WireVersions kWireVersions{.oldest = 13, .newest = 23};
 
 // The order of a struct's fields is its wire format. To add a field, increase kWireVersions.newest,
 // and visit the field only if visit.version() is high enough. Drop what only older releases than
@@ -42,7 +42,11 @@ void fields(auto& visit, Like<Member> auto& m) {
   visit(m.instance, m.witness, m.voter, m.preferred, m.out, m.peer);
 }
 void fields(auto& visit, Like<IdempotencyKey> auto& m) {
-  visit(m.key, m.request, m.keep_us);
+  if (visit.version() >= kVersionOfMeaning) {
+    visit(m.key, m.request, m.keep_us, m.as_sent);
+  } else {
+    visit(m.key, m.as_sent ? *m.as_sent : m.request, m.keep_us);
+  }
 }
 void fields(auto& visit, Like<Rights> auto& m) {
   visit(m.others, m.tables, m.statement_time_ms);
@@ -58,6 +62,7 @@ void fields(auto& visit, Like<Transaction> auto& m) {
   if (visit.version() >= 17) visit(m.lock.id, m.keeps_orphans, m.is_load);
   bool are_commands = has_commands(m);
   if (visit.version() >= 19) visit(m.user, are_commands);
+  if (visit.version() >= kVersionOfMeaning) visit(m.is_dump);
   if constexpr (!std::is_const_v<std::remove_reference_t<decltype(m)>>) {
     decode_marks(m);
     if (are_commands) decode_commands(m);

@@ -263,6 +263,8 @@ void fields(auto& visit, Like<Entry> auto& m) {
 inline constexpr std::uint8_t kVersionOfVolumes = 21;
 // Nodes report their links, and hosts their applications.
 inline constexpr std::uint8_t kVersionOfHealth = 22;
+// An idempotency key has two digests, and a transaction says whether it is a dump.
+inline constexpr std::uint8_t kVersionOfMeaning = 23;
 
 void fields(auto& visit, Like<DatabaseInfo> auto& m) {
   visit(m.id, m.name, m.created_index, m.created_ms, m.max_bytes, m.has_webhooks, m.bytes);

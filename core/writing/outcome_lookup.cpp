@@ -42,7 +42,7 @@ Result<std::optional<WriteReceipt>> OutcomeLookup::outcome_under(const Idempoten
   if (!kept) return fail(kept);
   if (!*kept) return std::nullopt;
   WriteReceipt& receipt = (*kept)->receipt;
-  if ((*kept)->request != key.request) {
+  if (!key.is_for((*kept)->request)) {
     // A user's name may stand before it, on a line of its own.
     const std::string sent = key.key.substr(key.key.find('\n') + 1);
     return fail(ErrorCode::idempotency_key_reused,

@@ -81,8 +81,7 @@ PrepareLimits WriteLimits::of(std::vector<Submission>& submissions, const Batch&
           // Only one transaction runs at a time.
           .memory_bytes = result_memory().limit() / 2,
           .stop = stop,
-          .all_kept_bytes =
-              room.kept_bytes};
+          .all_kept_bytes = room.kept_bytes};
 }
 
 // Most schema changes are quick, and share a batch. One that is not goes back to the queue like any
@@ -90,8 +89,7 @@ PrepareLimits WriteLimits::of(std::vector<Submission>& submissions, const Batch&
 bool WriteLimits::may_keep_others_waiting(const Transaction& transaction) const {
   if (is_maintenance(transaction) || holds_writer(transaction)) return true;
   return !batches_.open && batches_.in_flight.empty() &&
-         (scheduler_.lock().has_changed_schema() ||
-          changes_schema(transaction));
+         (scheduler_.lock().has_changed_schema() || changes_schema(transaction));
 }
 
 // Returns why the schema must not be changed now, if there is a reason: a node with another version
@@ -162,8 +160,7 @@ std::optional<Error> WriteLimits::reason_to_stop(Submission& submission,
                                   ? submission.next_run_limit_us
                                   : std::min(most, allowance_.at(now));
     if (!others_wait || to_us(ran) <= turn) return std::nullopt;
-    if (turn == most && !changes_schema(transaction))
-      return too_long(to_us(ran));
+    if (turn == most && !changes_schema(transaction)) return too_long(to_us(ran));
     if (submission.next_run_limit_us == 0) allowance_.cut(now);
     submission.next_run_limit_us = std::min(most, kLongerTurn * to_us(ran));
     submission.is_put_back = true;

@@ -2,7 +2,13 @@
 
 #include <string>
 
+#include "core/sql/sql_words.hpp"
+
 namespace quorate {
+
+bool is_stale_upsert(const Statement& statement, SqlDialect dialect, std::int64_t rows) {
+  return rows == 0 && !statement.allow_no_rows && is_conditional_upsert(statement.sql, dialect);
+}
 
 Result<void> check_row_count(const Statement& statement, bool looks_for_rows, std::int64_t rows) {
   if (statement.expect_rows) {

@@ -4,6 +4,7 @@
 #include <cstdint>
 
 #include "core/data/transaction.hpp"
+#include "core/sql/sql_lexer.hpp"
 #include "core/util/error.hpp"
 
 namespace quorate {
@@ -11,5 +12,8 @@ namespace quorate {
 // `looks_for_rows`: it is an UPDATE or a DELETE, which conflicts with another change if it finds
 // none. Errors: version_conflict, row_count_mismatch.
 Result<void> check_row_count(const Statement& statement, bool looks_for_rows, std::int64_t rows);
+
+// Whether it is an upsert whose condition has kept it from changing a row, without allow_no_rows.
+bool is_stale_upsert(const Statement& statement, SqlDialect dialect, std::int64_t rows);
 
 }  // namespace quorate

@@ -9,6 +9,7 @@
 
 #include "core/data/turn_step.hpp"
 #include "core/runtime/task_end.hpp"
+#include "engines/common/row_count.hpp"
 #include "engines/postgres/postgres_error.hpp"
 #include "engines/postgres/postgres_reader.hpp"
 #include "engines/postgres/postgres_replication.hpp"
@@ -53,7 +54,9 @@ const std::string kAnnounce =
 bool needs_no_check(const Transaction& transaction) {
   if (transaction.key || transaction.mode || transaction.statements.empty()) return false;
   return std::ranges::all_of(transaction.statements, [](const Statement& statement) {
-    if (!statement.rows.empty() || statement.expect_rows) return false;
+    if (!statement.rows.empty() || statement.expect_rows ||
+        is_stale_upsert(statement, SqlDialect::postgres, 0))
+      return false;
     const Result<PostgresText> text = read_postgres_text(statement.sql);
     return text && text->kind == PostgresKind::insertion && !text->returns;
   });

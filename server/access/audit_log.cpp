@@ -5,6 +5,7 @@
 #include <spdlog/spdlog.h>
 #include <unistd.h>
 
+#include <boost/url/parse.hpp>
 #include <cerrno>
 #include <chrono>
 #include <cstring>
@@ -39,6 +40,13 @@ void AuditLog::record(const AuditEvent& event) const {
   if (JsonTree answer = JsonTree::parse(event.answer, nullptr, false); answer.is_object()) {
     answer.erase("token");
     answer.erase("secret");
+    // The path and the query of a webhook's URL are often its secret.
+    if (const auto url = answer.find("url"); url != answer.end() && url->is_string()) {
+      const auto parsed = boost::urls::parse_uri(url->get_ref<const std::string&>());
+      *url = parsed ? std::string(parsed->scheme()) + "://" +
+                          std::string(parsed->encoded_host_and_port())
+                    : "";
+    }
     // An undo lists rows, which do not belong in a log.
     answer.erase("changes");
     answer.erase("conflicts");

@@ -36,6 +36,11 @@ constexpr std::string_view kLogIn =
     "Log in: send a token as `Authorization: Bearer TOKEN`, or a user's name and password with "
     "Basic authentication.";
 
+constexpr std::string_view kOnlyOwnUser =
+    "There are no users yet, so only root and the system user of this server may use it. Create "
+    "one "
+    "with `sudo quorate user set NAME --role admin --password`.";
+
 constexpr std::string_view kTokenIsElsewhere =
     "Another node has an admin token, so you must log in, but this node lacks that token and there "
     "are no users. Start this node with --admin-token-file, or create a user through the other.";
@@ -213,7 +218,8 @@ std::optional<Authenticator::Found> Authenticator::identify_at_once(const HttpRe
   if (needed == Permission::status) return Identity{.role = UserRole::none, .rights = Rights{}};
   // Without data, it could only pass the request on to nodes that may have an admin token.
   const bool is_of_users = needed == Permission::user || needed == Permission::login;
-  if (is_of_users && own && needs_no_users() && !logs_in && !comes_from_afar(request))
+  if (is_of_users && own && needs_no_users() && !logs_in && !comes_from_afar(request) &&
+      request.is_of_own_user)
     return Identity{.role = UserRole::none, .login = Login{}};
   return std::nullopt;
 }
@@ -271,7 +277,12 @@ asio::awaitable<Authenticator::Found> Authenticator::check_login(KnownAccounts k
 Authenticator::FirstLook Authenticator::identify_among(const KnownAccounts& accounts,
                                                        const HttpRequest& request) {
   if (accounts->version() == 0 && needs_no_users()) {
-    if (!comes_from_afar(request)) return Found(Identity{.login = Login{}});
+    if (!comes_from_afar(request) && request.is_of_own_user)
+      return Found(Identity{.login = Login{}});
+    if (!comes_from_afar(request)) {
+      return Found(std::unexpected(problem_response(HttpProblem::unauthenticated, kOnlyOwnUser,
+                                                    request.context.id, outcome_unseen(request))));
+    }
     return Found(std::unexpected(
         problem_response(HttpProblem::unauthenticated,
                          "This request came through a proxy or a web page, and there are no users "

@@ -30,7 +30,8 @@ class JwtVerifier;
 struct AccessOptions {
   // Anybody may do everything.
   bool is_open_to_all = false;
-  // Only this machine can connect. Then nobody has to log in until there is a user.
+  // Only this machine can connect. Then root and this process's user need not log in until there is
+  // a user.
   bool is_local = true;
   // A token that is always an admin's. Empty if there is none.
   std::string admin_token = {};

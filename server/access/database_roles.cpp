@@ -5,6 +5,7 @@
 
 #include "core/cluster/database_info.hpp"
 #include "core/coordinator/database_directory.hpp"
+#include "server/access/account_marks.hpp"
 #include "server/access/jwt_claims.hpp"
 
 namespace quorate {
@@ -45,6 +46,7 @@ Result<Identity> identity_in(const Accounts& accounts, Login login, SharedValue<
       needs_no_claim || login.is_claimed ? accounts.role_of(login) : std::nullopt;
   const bool is_tenant = is_limited || user->role == UserRole::database_admin ||
                          (user->has_had_grant && !allows_anything(user->role, user->tables));
+  const bool is_own_name = person == nullptr || person->name == user->name;
   return Identity{.user = person == nullptr ? user->name : person->name,
                   .role = found ? found->role : UserRole::none,
                   .rights = found ? found->rights : SharedValue<Rights>(Rights{}),
@@ -52,7 +54,8 @@ Result<Identity> identity_in(const Accounts& accounts, Login login, SharedValue<
                   .login = std::move(login),
                   .has_role = found.has_value(),
                   .cluster_role = is_tenant ? std::nullopt : std::optional(user->role),
-                  .jwt = std::move(jwt)};
+                  .jwt = std::move(jwt),
+                  .account_mark = is_own_name ? account_mark(accounts, user->name) : ""};
 }
 
 namespace {

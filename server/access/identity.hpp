@@ -27,6 +27,8 @@ struct Identity {
   std::optional<UserRole> cluster_role = UserRole::admin;
   // Only for a token of an identity provider.
   SharedValue<JwtLogin> jwt = {};
+  // See account_marks.hpp.
+  std::string account_mark = {};
 
   bool is_cluster_admin() const { return role == UserRole::admin && cluster_role == role; }
 };

@@ -120,7 +120,7 @@ Result<JwtLogin> oidc_login(const JsonTree& claims, const JwtOptions& options) {
   JwtLogin login{.person = *person};
   if (options.database_claim.empty()) return login;
   const JsonTree& claim = claim_at(claims, options.database_claim);
-  login.is_limited = !claim.is_null();
+  login.is_limited = true;
   for (const JsonTree& name : claim) {
     if (claim.is_object() || !name.is_string()) {
       return wrong_claims("The token's claim " + options.database_claim +

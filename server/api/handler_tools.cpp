@@ -80,8 +80,7 @@ HttpResponse needs_http_1_1(const HttpRequest& request, std::string_view detail)
 
 QueryTimeout::QueryTimeout(const CoreLimits& limits, Deadline deadline)
     : deadline_(deadline),
-      is_hurried_(
-                  deadline - std::chrono::steady_clock::now() < *limits.statement_time * 9 / 10) {}
+      is_hurried_(deadline - std::chrono::steady_clock::now() < *limits.statement_time * 9 / 10) {}
 
 Error QueryTimeout::explain(Error error) const {
   const bool is_late = error.code == ErrorCode::statement_timeout && is_hurried_ &&

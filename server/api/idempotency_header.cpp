@@ -1,6 +1,8 @@
 #include "server/api/idempotency_header.hpp"
 
 #include <algorithm>
+#include <numeric>
+#include <utility>
 
 #include "core/wire/transaction_codec.hpp"
 
@@ -17,6 +19,36 @@ Digest digest_of_request(const Transaction& transaction) {
   out.put(static_cast<std::uint8_t>(transaction.mode.value_or(ConsistencyMode::quorum)));
   if (transaction.checks_references_at_end) out.put(std::uint8_t{1});
   return digest_of(out.take());
+}
+
+ParameterRows with_sorted_names(const ParameterRows& rows) {
+  std::vector<std::size_t> order(rows.width());
+  std::iota(order.begin(), order.end(), 0);
+  std::ranges::sort(order, {},
+                    [&](std::size_t i) -> const std::string& { return rows.names()[i]; });
+  ParameterRowsWriter sorted;
+  for (ParameterRowsReader reader(rows); reader.next(); sorted.end_row()) {
+    for (const std::size_t i : order) sorted.put(to_value(reader.row()[i]));
+  }
+  ParameterRows::Names names = rows.names();
+  std::ranges::sort(names);
+  return sorted.take(rows.width(), std::move(names));
+}
+
+// Returns nullopt if all named parameters are in the order of their names already.
+std::optional<Transaction> with_sorted_names(const Transaction& transaction) {
+  constexpr auto kName = &std::pair<std::string, Value>::first;
+  const auto is_sorted = [&](const Statement& each) {
+    return std::ranges::is_sorted(each.parameters.named, {}, kName) &&
+           std::ranges::is_sorted(each.rows.names());
+  };
+  if (std::ranges::all_of(transaction.statements, is_sorted)) return std::nullopt;
+  Transaction sorted = transaction;
+  for (Statement& each : sorted.statements) {
+    std::ranges::sort(each.parameters.named, {}, kName);
+    if (!std::ranges::is_sorted(each.rows.names())) each.rows = with_sorted_names(each.rows);
+  }
+  return sorted;
 }
 
 std::string_view without_quotes(std::string_view text) {
@@ -60,6 +92,8 @@ void give_key(Transaction& transaction, std::string key, const CoreLimits& limit
   transaction.key = {.key = std::move(key),
                      .request = digest_of_request(transaction),
                      .keep_us = std::chrono::microseconds(*limits.key_retention).count()};
+  if (const std::optional<Transaction> sorted = with_sorted_names(transaction))
+    transaction.key->as_sent = std::exchange(transaction.key->request, digest_of_request(*sorted));
 }
 
 Result<void> take_idempotency_key(const HttpRequest& request, const CoreLimits& limits,

@@ -425,6 +425,7 @@ std::optional<HttpResponse> Api::admit(HttpRequest& request, Authenticator::Foun
   if (!identity) return std::move(identity.error());
   RequestContext& context = request.context;
   context.user = identity->user;
+  context.account_mark = std::move(identity->account_mark);
   request.is_of_tenant = !identity->cluster_role;
   if (request.database->is_deleted())
     return refusal(request, unknown_database(request.database_name));

@@ -206,7 +206,8 @@ int restore(const BackupFlags& flags) {
   }
   std::cout << flags.file << " has the data as of index " << restored->index
             << ". Read it with sqlite3, or serve it as a new cluster: quorate serve --db "
-            << flags.file << "\nFor more nodes, add one more --db PATH for each.\n";
+            << flags.file << "\nFor more nodes, add one more --db PATH for each.\n"
+            << restored->revocations;
   if (restored->further_databases != 0) {
     std::cout << "Besides main, that cluster has " << databases_text(restored->further_databases)
               << ", in " << flags.file << "-databases.\n";
@@ -243,7 +244,7 @@ CLI::App& add_command(CLI::App& parent, const std::string& name, const std::stri
 void add_moment(CLI::App& command, BackupFlags& flags) {
   command
       .add_option("--to", flags.to,
-                  "The last point in time to include: an index, or a time in UTC such as "
+                  "The last point in time to include: an index, or a time with its zone such as "
                   "2026-05-01T12:30:00Z. By default, everything.")
       ->type_name("TIME|INDEX")
       // Perhaps from a variable that is not set.

@@ -4,12 +4,10 @@
 
 #include <algorithm>
 #include <cstdlib>
-#include <ctime>
-#include <iomanip>
 #include <iostream>
-#include <sstream>
 
 #include "clients/cli/terminal/progress.hpp"
+#include "core/history/history_time.hpp"
 
 namespace quorate {
 namespace {
@@ -53,30 +51,16 @@ Result<BackupMoment> parse_moment(const std::string& text) {
     moment.index = std::strtoull(text.c_str(), nullptr, 10);
     return moment;
   }
-  std::string form = text;
-  std::ranges::replace(form, 'T', ' ');
-  std::istringstream input(form);
-  std::tm time{};
-  input >> std::get_time(&time, "%Y-%m-%d %H:%M:%S");
-  std::string rest;
-  if (!input.fail()) std::getline(input, rest);
-  if (input.fail() && !input.eof())
-    return fail(ErrorCode::malformed_request,
-                text + " is neither an index nor a time in UTC like 2026-05-01T12:30:00Z.");
-  if (rest.ends_with('Z')) rest.pop_back();
-  // To the end of that second, if it has no fraction.
-  int ms = 999;
-  if (rest.starts_with('.') && rest.find_first_not_of("0123456789", 1) == std::string::npos) {
-    rest.resize(4, '0');
-    ms = std::atoi(rest.c_str() + 1);
-    rest.clear();
+  const std::optional<std::int64_t> time_us = parse_history_time(text);
+  if (!time_us) {
+    return fail(
+        ErrorCode::malformed_request,
+        text +
+            " is neither an index nor a time with its zone, such as 2026-05-01T12:30:00Z or "
+            "2026-05-01T14:30:00+02:00.");
   }
-  if (!rest.empty())
-    return fail(ErrorCode::malformed_request,
-                text + " is no time in UTC like 2026-05-01T12:30:00Z.");
-  const int day = time.tm_mday;
-  moment.time_ms = static_cast<std::int64_t>(::timegm(&time)) * 1'000 + ms;
-  if (time.tm_mday != day) return fail(ErrorCode::malformed_request, text + " is no valid date.");
+  // To the end of that second, if it has no fraction.
+  moment.time_ms = *time_us / 1'000 + (text.contains('.') ? 0 : 999);
   return moment;
 }
 

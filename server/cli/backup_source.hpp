@@ -14,7 +14,7 @@ struct BackupPlace {
   std::string from;
   std::string key_file;
   std::string cluster_id;
-  // An index, or a time in UTC such as 2026-05-01T12:30:00Z. May be empty.
+  // An index, or a time with its zone such as 2026-05-01T12:30:00Z. May be empty.
   std::string to;
   // The name of one database. Empty: all of them.
   std::string database;

@@ -1,10 +1,12 @@
 #include "server/cli/cluster_commands.hpp"
 
 #include <CLI/CLI.hpp>
+#include <iostream>
 #include <memory>
 
 #include "clients/cli/commands/join_tokens.hpp"
 #include "clients/cli/commands/upgrade_command.hpp"
+#include "clients/cpp/client_command.hpp"
 #include "server/cli/backup_source.hpp"
 #include "server/cli/node_setup.hpp"
 
@@ -75,7 +77,8 @@ void add_restore_options(CLI::App& command, BackupPlace& backup) {
   auto* const from = add("--from", backup.from, "DIR|URL",
                          "Begin with the databases, users and settings of this continuous backup.");
   add("--at", backup.to, "TIME|INDEX",
-      "The last point in time to include: an index, or a time in UTC such as 2026-05-01T12:30:00Z. "
+      "The last point in time to include: an index, or a time with its zone, such as "
+      "2026-05-01T12:30:00Z. "
       "By default, everything.")
       ->needs(from);
   add("--backup-key-file", backup.key_file, "FILE",
@@ -99,6 +102,11 @@ void add_cluster_commands(CLI::App& app, std::function<int()>& chosen,
       "init", "Start the first node, with a new CA and an admin, and print how to add the next");
   add_setup_options(init, flags->setup, "its only address", "n1");
   add_restore_options(init, flags->backup);
+  init.add_option("--mode", flags->setup.mode,
+                  "What a write needs: a majority of the nodes, or every one.")
+      ->default_str("quorum")
+      ->check(CLI::IsMember({"quorum", "dual_write"}))
+      ->excludes("--from");
   init.callback([&chosen, &init, flags] {
     drop_overridden_variables(init, flags->setup);
     chosen = [flags] { return run_cluster_init(flags->setup, flags->backup); };
@@ -110,7 +118,8 @@ void add_cluster_commands(CLI::App& app, std::function<int()>& chosen,
       ->type_name("URL")
       ->required();
   join.add_option("--token", flags->token,
-                  "From `quorate cluster init` or `quorate cluster token`.")
+                  "From `quorate cluster init` or `quorate cluster token`. With -, it is read from "
+                  "standard input, where other users cannot see it.")
       ->type_name("TOKEN")
       ->required();
   join.add_flag("--witness", flags->setup.is_witness, "Vote, but store no databases.");
@@ -118,7 +127,11 @@ void add_cluster_commands(CLI::App& app, std::function<int()>& chosen,
                     "the next of n2, n3 and so on");
   join.callback([&chosen, &join, flags] {
     drop_overridden_variables(join, flags->setup);
-    chosen = [flags] { return run_cluster_join(flags->setup, flags->urls, flags->token); };
+    chosen = [flags] {
+      if (flags->token == "-" && !(std::cin >> flags->token))
+        return report_failure("The standard input has no token.");
+      return run_cluster_join(flags->setup, flags->urls, flags->token);
+    };
   });
 
   add_join_token_command(cluster, chosen);

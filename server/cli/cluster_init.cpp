@@ -78,8 +78,7 @@ Result<RestoredStart> restore_first_node(const NodeSetup& setup, const NodeId& i
   start.text =
       "It has " + std::to_string(count) + (count == 1 ? " database" : " databases") +
       ", the users and the settings as of index " + std::to_string(restored->index) +
-      ". Clients keep their logins, and need the new CA.\n"
-      "Logins and permissions that were revoked after that point work again. Revoke them again.\n"
+      ". Clients keep their logins, and need the new CA.\n" + restored->revocations +
       "Its backups are paused. Check the data, and then run `quorate config set backup-to " +
       on_one_line(target) + "`.\n\n";
   return start;
@@ -139,6 +138,7 @@ int run_cluster_init(SetupFlags flags, const BackupPlace& backup) {
   const SetupSettings settings = setup->settings(node);
   SetupSettings first_run = settings;
   first_run["cluster"] = {node + "=" + settings.at("peer-advertise").front()};
+  if (!setup->flags().mode.empty()) first_run["mode"] = {setup->flags().mode};
   const bool is_service = setup->flags().is_service;
   if (is_service) first_run["log-level"] = {"error"};
   Result<void> done = create_first_keys(*setup, node);

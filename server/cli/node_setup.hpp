@@ -25,6 +25,7 @@ struct SetupFlags {
   std::string data_directory;
   std::string config;
   std::string node;
+  std::string mode;
   bool is_witness = false;
   bool is_service = false;
   // As in ConfigSources.

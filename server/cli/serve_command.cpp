@@ -15,7 +15,9 @@
 #include <thread>
 
 #include "common/process/logging.hpp"
+#include "common/secrets/small_files.hpp"
 #include "core/runtime/contention.hpp"
+#include "core/storage/file.hpp"
 #include "core/util/memory_budget.hpp"
 #include "core/util/waiting.hpp"
 #include "server/access/first_admin.hpp"
@@ -31,6 +33,7 @@
 #include "server/cli/bootstrap_check.hpp"
 #include "server/cli/cli.hpp"
 #include "server/cli/file_limit.hpp"
+#include "server/cli/mode_check.hpp"
 #include "server/cli/shared_database.hpp"
 #include "server/cluster/cluster_member.hpp"
 #include "server/cluster/embedded_cluster.hpp"
@@ -159,9 +162,15 @@ Result<std::unique_ptr<RunningCluster>> open_cluster(const LoadedConfig& loaded,
 }
 
 // Prints the token once: it is stored nowhere.
-void announce_admin(const std::string& token) {
-  std::cout << "new cluster: log in as its admin with this token, which is not shown again\n"
-            << token << std::endl;
+// The output of a service or a container is often kept, and read by many.
+void announce_admin(const ClusterConfig& config, const std::string& token) {
+  const std::filesystem::path file = directory_of(config.nodes.front().log) / "admin-token.key";
+  std::error_code absent;
+  std::filesystem::remove(file, absent);
+  const Result<void> written = write_new_file(file, token + "\n");
+  if (!written) spdlog::error("The first admin's token is not saved. {}", written.error().message);
+  if (written) std::cout << "new cluster: its admin's token is in " << file.string() << std::endl;
+  if (::isatty(STDOUT_FILENO) != 0) std::cout << token << std::endl;
 }
 
 LiveSettings::Values live_settings(const ServeConfig& config) {
@@ -307,15 +316,22 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
   std::jthread first_admin;
   if (take_first_admin || authenticator.needs_first_user()) {
     first_admin =
-        std::jthread([&process, &take_first_admin, restored](const std::stop_token& stop) {
+        std::jthread([&process, &config, &take_first_admin, restored](const std::stop_token& stop) {
           create_first_admin(process.cluster, stop,
-                             take_first_admin ? take_first_admin : announce_admin, restored);
+                             take_first_admin ? take_first_admin
+                                              : TakeFirstAdmin(std::bind_front(
+                                                    announce_admin, std::cref(config.cluster))),
+                             restored);
         });
   }
   std::jthread roster = keep_backup_roster(**cluster, !config.backup.to.empty());
   HealthNotifier notifier(manager, services.judged());
   BootstrapCheck bootstrap;
   if (checks_bootstrap) bootstrap.start(process.cluster, *settings);
+  ModeCheck mode;
+  if (loaded.given.contains("mode") && (*cluster)->databases() != nullptr &&
+      !config.cluster.nodes.front().witness)
+    mode.start(process.cluster, config.cluster.mode);
   wait_for_ending_signal([&] {
     manager.report_reloading();
     reload(read_config, settings->own_settings(), *settings, activities);
@@ -323,11 +339,11 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
   });
   first_admin = {};
   roster = {};
-  const Result<void> accepted = bootstrap.finish();
+  Result<void> accepted = bootstrap.finish();
+  if (Result<void> same = mode.finish(); accepted) accepted = same;
   // A process with all nodes has nobody to leave its clients to.
   const bool delays =
-      !config.cluster.member.id.empty() ||
-      loaded.given.contains("shutdown-delay-ms");
+      !config.cluster.member.id.empty() || loaded.given.contains("shutdown-delay-ms");
   const auto delay = delays ? config.http.timeouts.shutdown_delay : std::chrono::milliseconds(0);
   const ShutdownWatchdog deadline(delay + 2 * config.http.timeouts.shutdown + 2 * kLastAnswers);
   notifier.stop();

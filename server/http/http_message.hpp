@@ -73,6 +73,9 @@ struct HttpRequest {
   BodySource* upload = nullptr;
   // The IP address that the connection comes from.
   std::string peer;
+  // The connection comes over loopback from root, or from the user of this process. clear() keeps
+  // it.
+  bool is_of_own_user = false;
   // The client's IP address, also behind a proxy that is trusted.
   std::string client;
   // The common name in the client's certificate; empty if it has shown none.

@@ -77,6 +77,12 @@ HttpResponse make_response(const ProblemKind& kind, const Error& error, bool ret
 
 HttpResponse problem_response(const Error& error, std::string_view request_id,
                               std::string_view members) {
+  // The request that has the key may be this one in other words, so a new key may apply it twice.
+  if (error.code == ErrorCode::idempotency_key_reused && error.outcome == Outcome::not_applied) {
+    Error in_doubt = error;
+    in_doubt.outcome = Outcome::unknown;
+    return problem_response(in_doubt, request_id, members);
+  }
   return make_response(kind_of(error), error, is_retryable(error.code), request_id, members);
 }
 

@@ -49,6 +49,8 @@ enum class HttpProblem {
   history_gone,
   // 409
   undo_conflict,
+  // 409
+  user_exists,
 };
 
 std::span<const ProblemKind> problem_kinds();

@@ -49,8 +49,9 @@ constexpr auto kKinds = std::to_array<ProblemKind>({
      "The statement did not affect as many rows as `expect_rows` demands. The whole transaction "
      "was rolled back."},
     {"idempotency_key_reused", 422, "Idempotency-Key already used",
-     "Another transaction was committed with this Idempotency-Key. Nothing was run. A retry must "
-     "repeat the same statements and the same mode; anything else needs a new key."},
+     "A request with other statements, values or mode was committed with this Idempotency-Key. "
+     "This one was not run. If it was meant as a retry, the first has taken effect, so do not send "
+     "it with a new key."},
     {"statement_timeout", 422, "Statement timed out",
      "The statement ran longer than this server allows and was interrupted. The whole transaction "
      "was rolled back. An index helps, or doing the work in smaller steps."},
@@ -153,10 +154,12 @@ constexpr auto kKinds = std::to_array<ProblemKind>({
     {"undo_conflict", 409, "Transaction cannot be undone",
      "Rows have changed since the transaction, or a key that it freed is taken. `conflicts` names "
      "them. Nothing was changed. To restore the other rows, send \"skip_conflicts\": true."},
+    {"user_exists", 409, "User exists",
+     "The request has `If-None-Match: *`, and a user has this name. Nothing was changed."},
 });
 
 static_assert(kKinds.size() ==
-              kErrorCodes + static_cast<std::size_t>(HttpProblem::undo_conflict) + 1);
+              kErrorCodes + static_cast<std::size_t>(HttpProblem::user_exists) + 1);
 
 // A problem with one of these reasons keeps its code.
 const auto& reason_kinds() {

@@ -11,6 +11,7 @@
 
 #include "server/http/client_network.hpp"
 #include "server/http/connection_registry.hpp"
+#include "server/http/local_user.hpp"
 
 namespace quorate {
 
@@ -52,7 +53,10 @@ Session::Session(ConnectionSocket socket, std::shared_ptr<FairLoop::Seat> seat,
   boost::system::error_code ignored;
   socket_.non_blocking(true, ignored);
   socket_.set_option(asio::ip::tcp::no_delay(true), ignored);
-  request_.peer = socket_.remote_endpoint(ignored).address().to_string();
+  const asio::ip::tcp::endpoint client = socket_.remote_endpoint(ignored);
+  const asio::ip::tcp::endpoint server = socket_.local_endpoint(ignored);
+  request_.peer = client.address().to_string();
+  request_.is_of_own_user = server.address().is_loopback() && is_from_own_user(client, server);
   request_.tenant = &seat_->tenant;
   network_ = network_of(request_.peer);
 }

@@ -4,6 +4,7 @@
 #include <chrono>
 
 #include "common/secrets/secrets.hpp"
+#include "server/joining/host_tokens.hpp"
 
 namespace quorate {
 namespace {
@@ -118,6 +119,7 @@ Result<Admission> redeem(const Roster& roster, const JoinRequest& request) {
   Admission admission{.node = *node};
   put(admission.change, *invitation);
   put(admission.change, with_key(*roster.accounts, *node, request.key));
+  if (!invitation->replaces.empty()) revoke_host_tokens(*roster.accounts, *node, admission.change);
   return admission;
 }
 

@@ -31,12 +31,28 @@ bool is_json_column_type(std::string_view declared) {
   return equal_ignoring_case(declared, "json") || equal_ignoring_case(declared, "jsonb");
 }
 
-Result<Value> decode_for_json_column(const JsonPointer& place, JsonValue& value,
-                                     SqlDialect dialect) {
-  if (is_stored_bare(value, dialect)) return decode_value(place, value);
-  std::string text;
-  append_json(text, value);
-  return Value(std::move(text));
+Result<Value> decode_for_column(const JsonPointer& place, JsonValue& value,
+                                ColumnConversion& column) {
+  const bool is_json = is_json_column_type(column.type());
+  if (is_json ? !is_stored_bare(value, column.dialect())
+              : column.kind() == ColumnKind::text && value.as<bool>() != nullptr) {
+    std::string text;
+    append_json(text, value);
+    return Value(std::move(text));
+  }
+  const JsonNumber* const number = value.as<JsonNumber>();
+  const bool needs_digits =
+      number != nullptr && (is_numeric(column.kind()) || column.kind() == ColumnKind::text);
+  Result<Value> decoded = needs_digits ? Value() : decode_value(place, value);
+  if (!decoded || is_json) return decoded;
+  decoded =
+      needs_digits ? column.from_digits(number->text) : column.from_value(std::move(*decoded));
+  if (!decoded) decoded.error().message.insert(0, place.text() + ": ");
+  return decoded;
+}
+
+void learn_spelling(JsonValue& value, ColumnConversion& column) {
+  if (const auto* const text = value.as<std::string>()) std::ignore = column.from_text(*text);
 }
 
 }  // namespace quorate

@@ -1,11 +1,12 @@
-// How a column that is declared as JSON stores a value, so that it comes back as it was sent.
+// Turns a value of JSON into a column's. A column that is declared as JSON stores it so that it
+// comes back as it was sent.
 #pragma once
 
 #include <string_view>
 
 #include "common/json/json_value.hpp"
+#include "common/values/column_conversion.hpp"
 #include "core/data/value.hpp"
-#include "core/sql/sql_lexer.hpp"
 #include "core/util/error.hpp"
 #include "server/json/json_pointer.hpp"
 
@@ -13,8 +14,11 @@ namespace quorate {
 
 bool is_json_column_type(std::string_view declared);
 
-// Errors: those of decode_value().
-Result<Value> decode_for_json_column(const JsonPointer& place, JsonValue& value,
-                                     SqlDialect dialect);
+// Errors: those of decode_value() and of the conversion, with the place.
+Result<Value> decode_for_column(const JsonPointer& place, JsonValue& value,
+                                ColumnConversion& column);
+
+// Lets the value show how its column is spelled, and leaves it unchanged.
+void learn_spelling(JsonValue& value, ColumnConversion& column);
 
 }  // namespace quorate

@@ -23,7 +23,8 @@ std::vector<bool> find_queries_apart(const LibsqlCall& call, const std::vector<L
   for (std::size_t i = 0; i < steps.size(); ++i) {
     const bool may_be_long =
         long_results == LongResults::streamed || !steps[i].statement.wants_rows;
-    is_apart[i] = may_be_long && is_plain_query(scan_of(steps[i]));
+    is_apart[i] =
+        may_be_long && is_plain_query(steps[i].statement.statement.sql, call.served.access.dialect);
   }
   if (std::ranges::find(is_apart, true) == is_apart.end()) return is_apart;
   bool is_begun = !call.stream.is_autocommit();
@@ -109,7 +110,7 @@ awaitable<BatchResults> run_libsql_batch(LibsqlCall& call, std::vector<LibsqlSte
 
 awaitable<Result<LibsqlAnswer>> run_libsql_statement(LibsqlCall& call, LibsqlStatement statement) {
   if (!statement.wants_rows && call.stream.is_autocommit() &&
-      is_plain_query(scan_sql(statement.statement.sql, call.served.access.dialect)))
+      is_plain_query(statement.statement.sql, call.served.access.dialect))
     co_return co_await run_without_rows(call, statement.statement);
   Result<LibsqlAnswer> answer = co_await call.stream.run(std::move(statement.statement));
   if (answer && !statement.wants_rows) drop_rows(*answer);

@@ -8,6 +8,8 @@ namespace {
 constexpr std::uint8_t kVersion = 5;
 constexpr std::size_t kSavepointBytes = 4;
 constexpr std::size_t kStoredBytes = 12;
+// Stands for a counter without a value.
+constexpr std::int64_t kNoCounter = INT64_MIN;
 
 }  // namespace
 
@@ -20,8 +22,8 @@ Result<std::string> LibsqlStream::baton() const {
   out.put(static_cast<std::uint8_t>(is_read_only_));
   out.put(static_cast<std::uint8_t>(is_savepoint_));
   out.put(static_cast<std::uint8_t>(broken_));
-  out.put(last_insert_id_);
-  out.put(changes_);
+  out.put(counters_.last_insert_id.value_or(kNoCounter));
+  out.put(counters_.changes.value_or(kNoCounter));
   out.put(static_cast<std::uint32_t>(savepoints_.size()));
   for (const std::string& name : savepoints_) out.put(std::string_view(name));
   out.put(static_cast<std::uint32_t>(stored_.size()));
@@ -46,8 +48,10 @@ Result<void> LibsqlStream::resume(std::string_view baton) {
   const auto broken = in.get<std::uint8_t>();
   if (broken > static_cast<std::uint8_t>(Broken::by_doubt)) in.refuse();
   broken_ = static_cast<Broken>(broken);
-  last_insert_id_ = in.get<std::int64_t>();
-  changes_ = in.get<std::int64_t>();
+  for (std::optional<std::int64_t>* counter : {&counters_.last_insert_id, &counters_.changes}) {
+    const auto value = in.get<std::int64_t>();
+    *counter = value == kNoCounter ? std::nullopt : std::optional(value);
+  }
   savepoints_.resize(in.get_count(kSavepointBytes));
   for (std::string& name : savepoints_) name = in.get_string();
   if (savepoints_.size() != transaction_.savepoints()) in.refuse();

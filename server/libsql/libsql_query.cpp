@@ -75,11 +75,11 @@ awaitable<Result<BegunQuery>> begin_streaming(LibsqlCall& call, const Statement&
 
 }  // namespace
 
-bool is_plain_query(const SqlScan& scan) {
-  if (scan.verb != "SELECT" && scan.verb != "VALUES") return false;
-  // Only the stream knows these.
-  return scan.words.size() < 2 ||
-         (scan.words[1] != "LAST_INSERT_ROWID" && scan.words[1] != "CHANGES");
+bool is_plain_query(std::string_view sql, SqlDialect dialect) {
+  const std::string verb = scan_sql(sql, dialect).verb;
+  // Only the stream knows the counters.
+  return (verb == "SELECT" || verb == "VALUES") &&
+         !SessionCounters{.last_insert_id = 0, .changes = 0}.fill_in(sql);
 }
 
 awaitable<Result<BegunQuery>> begin_query(LibsqlCall& call, const Statement& query) {

@@ -24,7 +24,7 @@ struct BegunQuery {
 };
 
 // Whether the functions below can run it in place of a LibsqlStream that is in no transaction.
-bool is_plain_query(const SqlScan& scan);
+bool is_plain_query(std::string_view sql, SqlDialect dialect);
 
 boost::asio::awaitable<Result<BegunQuery>> begin_query(LibsqlCall& call, const Statement& query);
 

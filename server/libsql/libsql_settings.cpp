@@ -41,8 +41,8 @@ LibsqlAnswer LibsqlStream::use_pragma(const PragmaUse& use) {
 }
 
 void LibsqlStream::note_orphans() {
-  transaction_.keeps_orphans = transaction_.checks_references_at_end ||
-                               pragmas_.has_sent_foreign_keys();
+  transaction_.keeps_orphans =
+      transaction_.checks_references_at_end || pragmas_.has_sent_foreign_keys();
 }
 
 awaitable<Result<void>> LibsqlStream::send_pragmas() {
@@ -76,12 +76,12 @@ awaitable<Result<WriteReceipt>> LibsqlStream::write_with_pragmas(
 
 // An upsert that updates, or an INSERT that is ignored, leaves the last row id as it was. Any other
 // INSERT reports none: its row has the id 0, or no id at all.
-void LibsqlStream::add_row_id(LibsqlAnswer& answer, std::string_view sql) const {
-  if (answer.last_insert_id != 0 || access_.dialect != SqlDialect::sqlite) return;
+void LibsqlStream::note_write(LibsqlAnswer& answer, std::string_view sql) {
   const std::string verb = read_sql(sql).verb;
-  answer.is_insert =
-      (verb == "INSERT" || verb == "REPLACE") && (answer.rows_affected == 0 || has_do_update(sql));
-  if (answer.is_insert) answer.last_insert_id = last_insert_id_;
+  counters_.note(verb, answer.last_insert_id, answer.rows_affected);
+  if (answer.last_insert_id != 0 || access_.dialect != SqlDialect::sqlite) return;
+  answer.is_insert = inserts_rows(verb) && (answer.rows_affected == 0 || has_do_update(sql));
+  if (answer.is_insert) answer.last_insert_id = counters_.last_insert_id.value_or(0);
 }
 
 }  // namespace quorate

@@ -114,10 +114,9 @@ void LibsqlStream::add_answers(const std::vector<LibsqlStep>& steps, WriteReceip
   note_index(receipt.index);
   for (StatementResult& result : receipt.result.statements) {
     LibsqlAnswer answer = to_libsql_answer(std::move(result));
-    if (writes) add_row_id(answer, steps[answers.size()].statement.statement.sql);
+    if (writes) note_write(answer, steps[answers.size()].statement.statement.sql);
     answers.emplace_back(std::move(answer));
   }
-  if (writes) note_write(**answers.back());
   (*answers.back())->memory = std::move(receipt.result.memory);
 }
 

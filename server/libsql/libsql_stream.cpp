@@ -145,10 +145,7 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::run(Statement statement) {
       co_return fail(ErrorCode::forbidden_sql, ErrorReason::read_only,
                      "attempt to write a readonly database");
   }
-  if (!is_in_transaction_) {
-    if (auto answer = answer_about_writes(statement, scan)) co_return std::move(*answer);
-    co_return co_await run_alone(std::move(statement), scan);
-  }
+  if (!is_in_transaction_) co_return co_await run_with_counters(std::move(statement), scan);
   if (is_rollback(scan)) co_return co_await roll_back();
   if (has_failed_commit_ && broken_ == Broken::no) {
     co_return fail(ErrorCode::sql_error,
@@ -165,7 +162,29 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::run(Statement statement) {
   if (!is_query(scan)) {
     if (auto sent = co_await send_pragmas(); !sent) co_return fail(sent);
   }
-  co_return co_await try_next(std::move(statement));
+  co_return co_await run_with_counters(std::move(statement), scan);
+}
+
+// Within a transaction, the database has the counters, unless nothing in it has set them yet.
+awaitable<Result<LibsqlAnswer>> LibsqlStream::run_with_counters(Statement statement,
+                                                                const SqlScan& scan) {
+  std::optional<std::string> filled =
+      access_.dialect == SqlDialect::sqlite ? counters_.fill_in(statement.sql) : std::nullopt;
+  Result<LibsqlAnswer> answer;
+  if (is_in_transaction_) {
+    answer = co_await try_next(statement);
+    const bool may_lack_value = !answer && answer.error().code == ErrorCode::sql_error;
+    if (!filled || !may_lack_value || broken_ != Broken::no) co_return answer;
+  }
+  if (filled) statement.sql = *filled;
+  if (is_in_transaction_)
+    answer = co_await try_next(std::move(statement));
+  else
+    answer = co_await run_alone(std::move(statement), scan);
+  if (answer && filled) {
+    for (std::string& column : answer->columns) column = name_before_filling(std::move(column));
+  }
+  co_return answer;
 }
 
 awaitable<Result<LibsqlAnswer>> LibsqlStream::run_alone(Statement statement, const SqlScan& scan) {
@@ -188,8 +207,7 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::write_alone(Statement statement) {
   Result<WriteReceipt> receipt = co_await write_with_pragmas(std::move(statements));
   if (receipt) {
     LibsqlAnswer answer = take_answer(*receipt);
-    add_row_id(answer, sql);
-    note_write(answer);
+    note_write(answer, sql);
     co_return answer;
   }
   if (receipt.error().code == ErrorCode::idempotency_key_reused)
@@ -206,31 +224,8 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::write_alone(Statement statement) {
   co_return answer;
 }
 
-void LibsqlStream::note_write(const LibsqlAnswer& answer) {
-  if (answer.last_insert_id != 0) last_insert_id_ = answer.last_insert_id;
-  changes_ = answer.rows_affected;
-}
-
 void LibsqlStream::note_index(std::uint64_t index) {
   index_ = std::max(index_.value_or(0), index);
-}
-
-// Outside of a transaction, each query is answered by a connection that has written nothing.
-std::optional<LibsqlAnswer> LibsqlStream::answer_about_writes(const Statement& statement,
-                                                              const SqlScan& scan) const {
-  const std::vector<std::string>& words = scan.words;
-  const bool has_name = words.size() == 6 && words[4] == "AS";
-  if (words[0] != "SELECT" || (words.size() != 4 && !has_name) || words[2] != "(" ||
-      words[3] != ")" || (words[1] != "LAST_INSERT_ROWID" && words[1] != "CHANGES"))
-    return std::nullopt;
-  const bool asks_for_id = words[1] == "LAST_INSERT_ROWID";
-  std::string name = asks_for_id ? "last_insert_rowid()" : "changes()";
-  if (has_name) {
-    const std::size_t end = statement.sql.find_last_not_of(" \t\r\n;") + 1;
-    name = statement.sql.substr(end - words[5].size(), words[5].size());
-  }
-  return LibsqlAnswer{.columns = {std::move(name)},
-                      .rows = {{asks_for_id ? last_insert_id_ : changes_}}};
 }
 
 awaitable<Result<LibsqlAnswer>> LibsqlStream::describe(Statement statement) {
@@ -297,8 +292,7 @@ awaitable<Result<LibsqlAnswer>> LibsqlStream::try_next(Statement statement) {
   if (receipt) {
     note_index(receipt->index);
     LibsqlAnswer answer = take_answer(*receipt);
-    add_row_id(answer, statement.sql);
-    if (!is_query(read_sql(statement.sql))) note_write(answer);
+    note_write(answer, statement.sql);
     co_return answer;
   }
   const Error& error = receipt.error();

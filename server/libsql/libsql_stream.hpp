@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/sql/session_counters.hpp"
 #include "core/sql/sql_words.hpp"
 #include "server/api/database_access.hpp"
 #include "server/api/interactive_transactions.hpp"
@@ -70,6 +71,8 @@ class LibsqlStream {
   StoredSql& stored_sql() { return stored_; }
 
  private:
+  boost::asio::awaitable<Result<LibsqlAnswer>> run_with_counters(Statement statement,
+                                                                 const SqlScan& scan);
   boost::asio::awaitable<Result<LibsqlAnswer>> run_alone(Statement statement, const SqlScan& scan);
   boost::asio::awaitable<Result<LibsqlAnswer>> write_alone(Statement statement);
   boost::asio::awaitable<Result<LibsqlAnswer>> read(const Statement& statement,
@@ -90,11 +93,9 @@ class LibsqlStream {
   void add_answers(const std::vector<LibsqlStep>& steps, WriteReceipt& receipt, bool writes,
                    StepAnswers& answers);
   std::optional<Result<LibsqlAnswer>> control(const SqlScan& scan);
-  std::optional<LibsqlAnswer> answer_about_writes(const Statement& statement,
-                                                  const SqlScan& scan) const;
   SqlScan read_sql(std::string_view text) const { return scan_sql(text, access_.dialect); }
   // Notes what last_insert_rowid() and changes() return.
-  void note_write(const LibsqlAnswer& answer);
+  void note_write(LibsqlAnswer& answer, std::string_view sql);
   void note_index(std::uint64_t index);
   void note_break(const Error& error);
   Error refusal() const;
@@ -104,7 +105,6 @@ class LibsqlStream {
   boost::asio::awaitable<Result<void>> send_pragmas();
   boost::asio::awaitable<Result<WriteReceipt>> write_with_pragmas(
       std::vector<Statement> statements);
-  void add_row_id(LibsqlAnswer& answer, std::string_view sql) const;
   boost::asio::awaitable<Result<LibsqlAnswer>> change_savepoints(const SqlScan& scan);
   std::optional<std::size_t> find_savepoint(const SqlScan& scan) const;
   void begin(TransactionKind kind);
@@ -137,8 +137,7 @@ class LibsqlStream {
   std::vector<std::string> savepoints_;
   StoredSql stored_;
   StreamPragmas pragmas_;
-  std::int64_t last_insert_id_ = 0;
-  std::int64_t changes_ = 0;
+  SessionCounters counters_;
 };
 
 }  // namespace quorate

@@ -5,6 +5,7 @@
 #include "server/api/handler_tools.hpp"
 #include "server/api/served_database.hpp"
 #include "server/json/request_fields.hpp"
+#include "server/rows/request_meaning.hpp"
 #include "server/rows/row_access.hpp"
 #include "server/rows/row_body.hpp"
 #include "server/rows/row_handlers.hpp"
@@ -46,21 +47,22 @@ Result<std::vector<std::string>> expect_columns(const JsonPointer& place, JsonVa
 }
 
 Result<std::vector<ColumnValues>> decode_rows(const JsonPointer& place, JsonValue& value,
-                                              const RowTable& table) {
+                                              RowDecoder decoder) {
   auto* const list = value.as<JsonValue::Array>();
   if (list == nullptr) return wrong_type(place, value, "an array of rows");
   if (list->empty()) return malformed(place, "must have a row.");
+  for (JsonValue& each : *list) decoder.learn_from(each);
   std::vector<ColumnValues> rows;
   for (JsonValue& each : *list) {
-    Result<ColumnValues> row =
-        decode_row(place.at(rows.size()), each, table.description, table.layout, RowUse::insertion);
+    Result<ColumnValues> row = decoder.decode(place.at(rows.size()), each);
     if (!row) return fail(row);
     rows.push_back(std::move(*row));
   }
   return rows;
 }
 
-Result<RowBatch> decode_batch(JsonValue& body, const RowTable& table, const CoreLimits& limits) {
+Result<RowBatch> decode_batch(JsonValue& body, const RowTable& table, const RowOptions& options,
+                              const CoreLimits& limits) {
   const JsonPointer root;
   const Result<JsonValue::Object*> object = expect_object(root, body);
   if (!object) return fail(object);
@@ -71,7 +73,10 @@ Result<RowBatch> decode_batch(JsonValue& body, const RowTable& table, const Core
   for (JsonMember& member : **object) {
     const JsonPointer place = root.at(member.name);
     if (member.name == "rows") {
-      store(decode_rows(place, member.value, table), rows, error);
+      store(decode_rows(
+                place, member.value,
+                {table.description, table.layout, RowUse::insertion, options.accepts_all_values}),
+            rows, error);
     } else if (member.name == "if_exists") {
       store(expect_if_exists(place, member.value), conflict.if_exists, error);
     } else if (member.name == "key") {
@@ -96,14 +101,15 @@ Result<RowBatch> decode_batch(JsonValue& body, const RowTable& table, const Core
 }  // namespace
 
 HandlerResult post_row_batch(const ServedDatabase& served, const HttpRequest& request) {
-  Result<RowOptions> options =
-      decode_row_options(request, served.limits.core, {"mode", "timeout_ms", "integers"});
+  Result<RowOptions> options = decode_row_options(
+      request, served.limits.core, {"mode", "timeout_ms", "integers", "conversions"});
   if (!options) co_return fail(options);
   Result<JsonValue> body = co_await read_row_body(served.limits.json, request);
   if (!body) co_return fail(body);
   const Result<RowTable> table = co_await find_row_table(served.access, *options, request);
   if (!table) co_return fail(table);
-  Result<RowBatch> batch = decode_batch(*body, *table, served.limits.core);
+  options->meaning = identify_request(request, *body);
+  Result<RowBatch> batch = decode_batch(*body, *table, *options, served.limits.core);
   if (!batch) co_return fail(batch);
 
   const bool has_rows = !batch->omits_rows;
@@ -119,6 +125,12 @@ HandlerResult post_row_batch(const ServedDatabase& served, const HttpRequest& re
       const auto before = sizes.begin() + static_cast<std::ptrdiff_t>(*error.statement);
       error.params_index = std::accumulate(sizes.begin(), before, error.params_index.value_or(0));
       error.statement.reset();
+    }
+    if (error.code == ErrorCode::row_count_mismatch) {
+      error.code = ErrorCode::version_conflict;
+      error.message = "/rows/" + std::to_string(error.params_index.value_or(0)) +
+                      " names another version than the stored row has. Read it again, or leave the "
+                      "version out to overwrite it.";
     }
     co_return fail(receipt);
   }

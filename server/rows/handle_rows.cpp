@@ -4,8 +4,10 @@
 #include "server/api/handler_tools.hpp"
 #include "server/api/served_database.hpp"
 #include "server/rows/past_rows.hpp"
+#include "server/rows/request_meaning.hpp"
 #include "server/rows/row_access.hpp"
 #include "server/rows/row_body.hpp"
+#include "server/rows/row_content.hpp"
 #include "server/rows/row_handlers.hpp"
 #include "server/rows/row_id.hpp"
 #include "server/rows/row_json.hpp"
@@ -103,9 +105,9 @@ void vary_by_database(HttpResponse& response) {
   response.headers.emplace_back("Vary", "x-namespace");
 }
 
-HttpResponse not_modified(const std::optional<std::string>& tag, const QueryResult& found) {
+HttpResponse not_modified(const std::string& tag, const QueryResult& found) {
   HttpResponse response{.status = 304, .index = found.index};
-  if (tag) response.headers.emplace_back("ETag", *tag);
+  response.headers.emplace_back("ETag", tag);
   vary_by_database(response);
   return response;
 }
@@ -160,15 +162,6 @@ HandlerResult get_row(const ServedDatabase& served, const HttpRequest& request) 
     options->as_of = *as_of;
     co_return co_await get_former_row(served.access, *options, layout, *key, id);
   }
-  // The client may have the row already, however long it is.
-  if (layout.version && request.headers.count("If-None-Match") != 0) {
-    const Result<QueryResponse> found =
-        co_await read_rows(served.access, *options, select_version(layout, *key));
-    if (!found) co_return fail(found);
-    const std::vector<Row>& rows = found->result.rows;
-    const auto tag = rows.empty() ? std::nullopt : entity_tag(rows.front().front());
-    if (!rows.empty() && is_not_modified(request, tag)) co_return not_modified(tag, found->result);
-  }
   const Result<QueryResponse> answer =
       co_await read_rows(served.access, *options, select_row(layout, *key));
   if (!answer) co_return fail(answer);
@@ -176,8 +169,8 @@ HandlerResult get_row(const ServedDatabase& served, const HttpRequest& request) 
     co_return fail(ErrorCode::not_found,
                    "The table \"" + layout.table + "\" has no row " + id + ".");
   }
-  if (!layout.version && request.headers.count("If-None-Match") != 0) {
-    const auto tag = tag_of(layout, answer->result.rows.front());
+  if (request.headers.count("If-None-Match") != 0) {
+    const std::string tag = tag_of(layout, answer->result.rows.front());
     if (is_not_modified(request, tag)) co_return not_modified(tag, answer->result);
   }
   HttpResponse response = row_response(200, layout, answer->result.rows.front(), options->integers);
@@ -187,15 +180,17 @@ HandlerResult get_row(const ServedDatabase& served, const HttpRequest& request) 
 }
 
 HandlerResult post_row(const ServedDatabase& served, const HttpRequest& request) {
-  Result<RowOptions> options =
-      decode_row_options(request, served.limits.core, {"mode", "timeout_ms", "integers"});
+  Result<RowOptions> options = decode_row_options(
+      request, served.limits.core, {"mode", "timeout_ms", "integers", "conversions"});
   if (!options) co_return fail(options);
   Result<JsonValue> body = co_await read_row_body(served.limits.json, request);
   if (!body) co_return fail(body);
   const Result<RowTable> table = co_await find_row_table(served.access, *options, request);
   if (!table) co_return fail(table);
-  Result<ColumnValues> values =
-      decode_row(JsonPointer(), *body, table->description, table->layout, RowUse::insertion);
+  options->meaning = identify_request(request, *body);
+  RowDecoder decoder(table->description, table->layout, RowUse::insertion,
+                     options->accepts_all_values);
+  Result<ColumnValues> values = decoder.decode(JsonPointer(), *body);
   if (!values) co_return fail(values);
 
   Statement statement = insert_row(table->layout, std::move(*values));

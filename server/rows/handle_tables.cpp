@@ -14,7 +14,8 @@ HandlerResult get_tables(const ServedDatabase& served, const HttpRequest& reques
   const Result<SchemaDescription> schema = co_await read_schema(served.access, *options, "");
   if (!schema) co_return fail(schema);
   JsonTree tables = JsonTree::array();
-  for (const TableDescription& table : schema->tables) tables.push_back(to_json(table));
+  for (const TableDescription& table : schema->tables)
+    tables.push_back(to_json(table, served.access.dialect));
   const JsonTree body{{"tables", std::move(tables)}, {"index", schema->index}};
   co_return HttpResponse{.index = schema->index, .body = to_text(body)};
 }
@@ -26,7 +27,8 @@ HandlerResult get_table(const ServedDatabase& served, const HttpRequest& request
   const std::string name = percent_decoded(request.path_arguments.front());
   const Result<SchemaDescription> schema = co_await read_schema(served.access, *options, name);
   if (!schema) co_return fail(schema);
-  co_return HttpResponse{.index = schema->index, .body = to_text(to_json(schema->tables.front()))};
+  co_return HttpResponse{.index = schema->index,
+                         .body = to_text(to_json(schema->tables.front(), served.access.dialect))};
 }
 
 }  // namespace quorate

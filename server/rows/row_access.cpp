@@ -1,6 +1,7 @@
 #include "server/rows/row_access.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "server/api/handler_tools.hpp"
 #include "server/api/idempotency_header.hpp"
@@ -21,6 +22,8 @@ Result<Transaction> make_transaction(const DatabaseAccess& access, const RowOpti
   if (!mode) return fail(mode);
   const Result<void> key = take_idempotency_key(request, access.limits, transaction);
   if (!key) return fail(key);
+  if (transaction.key && options.meaning)
+    transaction.key->as_sent = std::exchange(transaction.key->request, *options.meaning);
   return transaction;
 }
 
@@ -67,6 +70,7 @@ RowAnswer<RowTable> find_row_table(const DatabaseAccess& access, RowOptions& opt
   Result<RowLayout> layout = layout_of(table);
   if (!layout) co_return fail(layout);
   layout->dialect = access.dialect;
+  if (!has_counter(table, access.dialect)) layout->version.reset();
   co_return RowTable{
       .description = std::move(table), .layout = std::move(*layout), .database = access.id};
 }
@@ -92,13 +96,13 @@ RowAnswer<JsonValue> read_row_body(const JsonLimits& json_limits, const HttpRequ
 
 RowAnswer<WriteReceipt> write_row(const DatabaseAccess& access, const RowOptions& options,
                                   const HttpRequest& request, Statement statement,
-                                  std::optional<Statement> identity) {
+                                  std::optional<Statement> as_sent) {
   std::vector<Statement> statements(1);
-  std::swap(statements.front(), identity ? *identity : statement);
+  std::swap(statements.front(), as_sent ? *as_sent : statement);
   Result<Transaction> transaction =
       make_transaction(access, options, request, std::move(statements));
   if (!transaction) co_return fail(transaction);
-  if (identity) transaction->statements.front() = std::move(statement);
+  if (as_sent) transaction->statements.front() = std::move(statement);
   Result<WriteReceipt> receipt =
       co_await write_transaction(access.database, std::move(*transaction),
                                  {.deadline = options.deadline, .context = options.context});

@@ -54,11 +54,12 @@ RowAnswer<JsonValue> read_row_body(const JsonLimits& json_limits, const HttpRequ
 
 // Runs the statement as a transaction, with the request's Idempotency-Key if it has one. Errors:
 // those of Database::write(); malformed_request for an invalid key or a mode weaker than the
-// cluster's. If the statement depends on what the server has read, `identity` is one that depends
-// on the request alone; the key is then valid for all requests with that identity.
+// cluster's. The key is valid for all requests with options.meaning. If the statement depends on
+// what the server has read, `as_sent` is the one that follows from the request alone: see
+// IdempotencyKey.
 RowAnswer<WriteReceipt> write_row(const DatabaseAccess& access, const RowOptions& options,
                                   const HttpRequest& request, Statement statement,
-                                  std::optional<Statement> identity = {});
+                                  std::optional<Statement> as_sent = {});
 RowAnswer<WriteReceipt> write_rows(const DatabaseAccess& access, const RowOptions& options,
                                    const HttpRequest& request, std::vector<Statement> statements);
 

@@ -34,13 +34,16 @@ std::string row_as_text(const RowLayout& layout) {
 
 }  // namespace
 
-std::string content_tag(const RowLayout& layout, const Row& row) {
+std::string tag_of(const RowLayout& layout, const Row& row) {
   Encoder out;
   for (std::size_t i = 0; i < layout.columns.size(); ++i) {
     out.put(std::string_view(layout.columns[i]));
     out.put(row[i]);
   }
-  return '"' + to_string(digest_of(out.take())) + '"';
+  const auto* const version =
+      layout.version ? std::get_if<std::int64_t>(&row[*layout.version]) : nullptr;
+  return '"' + (version == nullptr ? "" : std::to_string(*version) + '-') +
+         to_string(digest_of(out.take())) + '"';
 }
 
 Query select_content(const RowLayout& layout, const RowKey& key, SqlDialect dialect) {

@@ -1,4 +1,4 @@
-// Optimistic locking for tables without a version column. A row's entity tag is a digest of its
+// Optimistic locking by a row's entity tag, which has a digest of its
 // values. The engines cannot compute that digest, so a change first reads the row that has the
 // client's tag, and its statement then demands exactly those values.
 #pragma once
@@ -12,9 +12,10 @@
 
 namespace quorate {
 
-// Returns 32 hexadecimal digits in quotes. `row` starts with layout.columns. The tag depends on
-// their names, and on the type and every byte of their values.
-std::string content_tag(const RowLayout& layout, const Row& row);
+// Returns 32 hexadecimal digits in quotes, after the version and a hyphen if the row has an integer
+// there. `row` starts with layout.columns. The digits depend on their names, and on the type and
+// every byte of their values.
+std::string tag_of(const RowLayout& layout, const Row& row);
 
 // Like select_row(), with what same_content() needs at the end of the row.
 Query select_content(const RowLayout& layout, const RowKey& key, SqlDialect dialect);

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <array>
+#include <boost/algorithm/string/replace.hpp>
 #include <utility>
 
+#include "common/values/column_conversion.hpp"
 #include "core/util/ascii.hpp"
 #include "core/util/quoting.hpp"
 #include "server/rows/url_value.hpp"
@@ -23,21 +25,56 @@ std::string pattern_of(std::string_view text) {
   return pattern;
 }
 
-void match_booleans(RowFilter& filter) {
+// Such as 2024-05, which is less than each of its days.
+bool is_month(std::string_view text) {
+  return text.size() == 7 && text[4] == '-' && is_short_integer(text.substr(0, 4));
+}
+
+Result<void> convert_values(RowFilter& filter, std::string_view type, SqlDialect dialect) {
+  const ColumnKind kind = column_kind(type, dialect);
+  if (!is_numeric(kind) && kind != ColumnKind::boolean && kind != ColumnKind::date) return {};
   const bool is_negated = filter.comparison == "<>";
-  if (!is_negated && filter.comparison != "=" && filter.comparison != "IN") return;
-  for (const auto& [word, digit] : {std::pair{"true", "1"}, std::pair{"false", "0"}}) {
-    if (std::ranges::count(filter.values, Value(std::string(word))) == 0) continue;
-    // As text, which both engines convert to the column's type.
-    filter.values.emplace_back(std::string(digit));
-    filter.comparison = is_negated ? "NOT IN" : "IN";
+  const bool is_equality = is_negated || filter.comparison == "=" || filter.comparison == "IN";
+  // Any number can be compared, also one that the column cannot store.
+  ColumnConversion conversion(filter.column, is_numeric(kind) ? "NUMERIC" : std::string(type),
+                              {.dialect = is_numeric(kind) ? SqlDialect::postgres : dialect,
+                               .accept_option = {},
+                               .decimal_advice = "Write it as 1234.5."});
+  conversion.spelling() = {.is_settled = true, .presumes_point = kind != ColumnKind::integer};
+  const bool takes_month =
+      kind == ColumnKind::date && (filter.comparison == "<" || filter.comparison == ">=");
+  Row values;
+  for (const Value& given : filter.values) {
+    const auto* const text = std::get_if<std::string>(&given);
+    const bool is_plain =
+        text == nullptr ? kind != ColumnKind::date : takes_month && is_month(*text);
+    Result<Value> converted = is_plain ? given : conversion.from_value(given);
+    if (converted && *converted == Value())
+      converted = fail(ErrorCode::malformed_request,
+                       "The filter on " + quoted_name(filter.column) + " has no value.");
+    // The list of `in` can have any text, in quotes.
+    const bool is_ambiguous =
+        !converted && text != nullptr && filter.comparison != "IN" &&
+        (is_numeric(kind)
+             ? is_spelled_number(*text)
+             : kind == ColumnKind::date && read_spelled_date(*text, DateOrder::day_first));
+    if (!converted && (!is_equality || is_ambiguous)) {
+      boost::algorithm::replace_last(converted.error().message, "NUMERIC", type);
+      return fail(converted);
+    }
+    const bool is_changed = converted && *converted != given;
+    if (is_changed) values.push_back(*converted);
+    if (!is_changed || (is_equality && dialect == SqlDialect::sqlite)) values.push_back(given);
   }
+  if (values.size() > 1) filter.comparison = is_negated ? "NOT IN" : "IN";
+  filter.values = std::move(values);
+  return {};
 }
 
 }  // namespace
 
 Result<RowFilter> read_condition(const std::string& column, std::string_view type,
-                                 std::string_view text) {
+                                 std::string_view text, SqlDialect dialect) {
   constexpr std::array<std::pair<std::string_view, const char*>, 8> kComparisons{{{"eq", "="},
                                                                                   {"ne", "<>"},
                                                                                   {"lt", "<"},
@@ -66,10 +103,11 @@ Result<RowFilter> read_condition(const std::string& column, std::string_view typ
     filter.values = std::move(*values);
   } else if (found->first == "like") {
     filter.values.emplace_back(pattern_of(value));
+    return filter;
   } else {
     filter.values.push_back(value_in_url(value, type));
   }
-  if (to_upper(type).starts_with("BOOL")) match_booleans(filter);
+  if (auto converted = convert_values(filter, type, dialect); !converted) return fail(converted);
   return filter;
 }
 

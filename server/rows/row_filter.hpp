@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "core/data/value.hpp"
+#include "core/sql/sql_lexer.hpp"
 #include "core/util/error.hpp"
 #include "server/rows/sql_text.hpp"
 
@@ -20,10 +21,10 @@ struct RowFilter {
 };
 
 // Reads a condition such as gte.50 for a column of this declared type. Values are as
-// value_in_url() reads them. In a Boolean column, true and false also match 1 and 0, as which
-// SQLite stores them. Error: malformed_request.
+// value_in_url() reads them, and converted as for a write. eq, ne and in also match a value as it
+// is written, since SQL may have stored it so. Error: malformed_request.
 Result<RowFilter> read_condition(const std::string& column, std::string_view type,
-                                 std::string_view text);
+                                 std::string_view text, SqlDialect dialect);
 
 // `table` is quoted.
 SqlText filter_sql(const std::string& table, const RowFilter& filter);

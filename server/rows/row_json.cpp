@@ -7,7 +7,6 @@
 #include "server/rows/row_content.hpp"
 #include "server/rows/row_cursor.hpp"
 #include "server/rows/row_id.hpp"
-#include "server/rows/row_precondition.hpp"
 
 namespace quorate {
 
@@ -24,8 +23,7 @@ bool is_document(const Value& value, bool may_be_scalar) {
 class RowWriter {
  public:
   RowWriter(const RowLayout& layout, IntegerStyle integers)
-      : integers_(integers),
-        has_scalar_documents_(layout.dialect == SqlDialect::sqlite) {
+      : integers_(integers), has_scalar_documents_(layout.dialect == SqlDialect::sqlite) {
     for (const std::string& column : layout.columns) {
       std::string prefix = columns_.empty() ? "{" : ",";
       append_json_string(prefix, column);
@@ -114,14 +112,10 @@ Value version_of(const RowLayout& layout, const Row& row) {
   return layout.version ? row[*layout.version] : Value(Null{});
 }
 
-std::optional<std::string> tag_of(const RowLayout& layout, const Row& row) {
-  return layout.version ? entity_tag(row[*layout.version]) : content_tag(layout, row);
-}
-
 HttpResponse row_response(unsigned status, const RowLayout& layout, const Row& row,
                           IntegerStyle integers) {
   HttpResponse response{.status = status};
-  if (const auto tag = tag_of(layout, row)) response.headers.emplace_back("ETag", *tag);
+  response.headers.emplace_back("ETag", tag_of(layout, row));
   RowWriter(layout, integers).append(response.body, row);
   response.body += '}';
   return response;

@@ -15,11 +15,7 @@ namespace quorate {
 // Returns the version of the row, or NULL if it has none.
 Value version_of(const RowLayout& layout, const Row& row);
 
-// Returns the entity tag of the row: its version or, in a table without versions, a digest of its
-// content. nullopt if its version is not an integer.
-std::optional<std::string> tag_of(const RowLayout& layout, const Row& row);
-
-// Returns the row as a JSON object, with an ETag header if it has a tag. `row` starts with
+// Returns the row as a JSON object, with an ETag header. `row` starts with
 // layout.columns.
 HttpResponse row_response(unsigned status, const RowLayout& layout, const Row& row,
                           IntegerStyle integers);

@@ -33,6 +33,11 @@ void decode_option(const JsonPointer& place, JsonMember& member, const CoreLimit
     store(expect_string(place, value), options.columns, error);
   } else if (member.name == "embed") {
     store(expect_string(place, value), options.embed, error);
+  } else if (member.name == "conversions") {
+    const std::string* const text = value.as<std::string>();
+    options.accepts_all_values = *text == "accept";
+    if (*text != "accept" && *text != "refuse")
+      error = malformed(place, "must be accept or refuse.").error();
   } else if (member.name == "timeout_ms") {
     std::chrono::milliseconds timeout{};
     store(expect_timeout(place, value, limits), timeout, error);

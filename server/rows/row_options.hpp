@@ -14,6 +14,7 @@
 #include "common/json/json_writer.hpp"
 #include "core/cluster/cluster_config.hpp"
 #include "core/data/query.hpp"
+#include "core/util/digest.hpp"
 #include "core/util/error.hpp"
 #include "server/http/http_message.hpp"
 
@@ -46,6 +47,10 @@ struct RowOptions {
   std::string as_of = {};
   IntegerStyle integers = IntegerStyle::number;
   RequestContext context = {};
+  // conversions=accept
+  bool accepts_all_values = false;
+  // See identify_request(). Set for a write with an Idempotency-Key.
+  std::optional<Digest> meaning = {};
 };
 
 // Decodes the query parameters, which must be in `known`. Error: malformed_request for an unknown

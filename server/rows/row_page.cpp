@@ -40,7 +40,7 @@ Result<std::vector<RowFilter>> read_filters(const RowOptions& options, const Row
     if (!layout.has_column(column)) return fail(unknown_column(layout, column));
     const ColumnDescription* const known = table.description.find_column(column);
     const std::string_view type = known == nullptr ? std::string_view("INTEGER") : known->type;
-    Result<RowFilter> filter = read_condition(column, type, condition);
+    Result<RowFilter> filter = read_condition(column, type, condition, layout.dialect);
     if (!filter) return fail(filter);
     filters.push_back(std::move(*filter));
   }

@@ -1,10 +1,10 @@
 #include "server/rows/row_precondition.hpp"
 
-#include <charconv>
 #include <ranges>
 #include <string_view>
 
 #include "core/util/ascii.hpp"
+#include "server/rows/url_value.hpp"
 
 namespace quorate {
 
@@ -17,12 +17,10 @@ std::unexpected<Error> malformed_header(std::string message) {
   return fail(ErrorCode::malformed_request, std::move(message));
 }
 
-// A tag matches a version only if it is exactly the tag that entity_tag() returns for it.
-Value version_of(std::string_view tag) {
-  std::int64_t version = 0;
-  std::from_chars(tag.data() + 1, tag.data() + tag.size() - 1, version);
-  if (entity_tag(version) == tag) return version;
-  return Null{};
+Value version_in(std::string_view tag) {
+  tag = tag.substr(1, tag.size() - 2);
+  const std::optional<std::int64_t> version = canonical_integer(tag.substr(0, tag.find('-', 1)));
+  return version ? Value(*version) : Value(Null{});
 }
 
 // Proxies that compress a response make its tag a weak one: nginx sends W/"3" for "3".
@@ -33,12 +31,11 @@ Result<RowPrecondition> read_if_match(std::string_view text) {
       text.size() >= 2 && text.front() == '"' && text.find('"', 1) == text.size() - 1;
   if (is_tag) {
     return RowPrecondition{.kind = RowPrecondition::Kind::version,
-                           .version = version_of(text),
+                           .version = version_in(text),
                            .tag = std::string(text)};
   }
   return malformed_header(
-      "If-Match must be one version in quotes, as the header ETag gave it, for example \"3\", or * "
-      "for any version.");
+      "If-Match must be one ETag, one version in quotes such as \"3\", or * for any version.");
 }
 
 }  // namespace
@@ -51,8 +48,8 @@ Result<RowPrecondition> read_precondition(const HttpRequest& request, bool may_c
   if (matches == 1) return read_if_match(trim_blanks(request.headers.find(kIfMatch)));
   if (none_matches == 0) {
     std::string message =
-        "This needs the header If-Match with the version that you have read, for example If-Match: "
-        "\"3\"; If-Match: * means any version.";
+        "This needs the header If-Match with the ETag or the version that you have read. If-Match: "
+        "* means any version.";
     if (may_create) message += " If-None-Match: * creates the row.";
     return fail(ErrorCode::precondition_required, std::move(message));
   }
@@ -64,20 +61,17 @@ Result<RowPrecondition> read_precondition(const HttpRequest& request, bool may_c
   return RowPrecondition{.kind = RowPrecondition::Kind::absent};
 }
 
-std::optional<std::string> entity_tag(const Value& version) {
-  const auto* integer = std::get_if<std::int64_t>(&version);
-  if (integer == nullptr) return std::nullopt;
-  return '"' + std::to_string(*integer) + '"';
+bool RowPrecondition::is_bare_version() const {
+  return version != Value(Null{}) && tag.find('-', 2) == std::string::npos;
 }
 
-bool is_not_modified(const HttpRequest& request, const std::optional<std::string>& tag) {
+bool is_not_modified(const HttpRequest& request, std::string_view tag) {
   const std::string_view header = trim_blanks(request.headers.find(kIfNoneMatch));
   if (header == "*") return true;
-  if (!tag) return false;
   for (const auto part : std::views::split(header, ',')) {
     std::string_view candidate = trim_blanks(std::string_view(part.begin(), part.end()));
     if (candidate.starts_with("W/")) candidate.remove_prefix(2);
-    if (candidate == *tag) return true;
+    if (candidate == tag) return true;
   }
   return false;
 }

@@ -1,10 +1,10 @@
 // The row version that a request expects, from the headers If-Match and If-None-Match (RFC 9110
-// §13.1). The entity tag of a row is its version in quotes: "3" for version 3. In a table
-// without versions, see row_content.hpp.
+// §13.1). A row's entity tag has a digest of its content (row_content.hpp), after its
+// version if that is an integer: "3-9f2c...". If-Match also accepts a bare version: "3".
 #pragma once
 
-#include <optional>
 #include <string>
+#include <string_view>
 
 #include "core/data/value.hpp"
 #include "core/util/error.hpp"
@@ -14,7 +14,7 @@ namespace quorate {
 
 struct RowPrecondition {
   enum class Kind {
-    // If-Match: "3"
+    // If-Match: "3" or "3-9f2c..."
     version,
     // If-Match: *
     any_version,
@@ -22,10 +22,12 @@ struct RowPrecondition {
     absent,
   };
   Kind kind = Kind::version;
-  // Set for Kind::version. NULL, which equals no version, if the tag is not an integer.
+  // Set for Kind::version. NULL if the tag has none.
   Value version = {};
   // Set for Kind::version, with its quotes.
   std::string tag = {};
+
+  bool is_bare_version() const;
 };
 
 // Decodes the precondition of a request that changes a row. Errors: precondition_required if there
@@ -33,11 +35,8 @@ struct RowPrecondition {
 // "*", or for If-None-Match if the request cannot create a row.
 Result<RowPrecondition> read_precondition(const HttpRequest& request, bool may_create);
 
-// Returns the tag of a row with this version, or nullopt if the version is not an integer.
-std::optional<std::string> entity_tag(const Value& version);
-
-// Returns true if the client already has this version: the If-None-Match header of a GET request
+// Returns true if the client already has this row: the If-None-Match header of a GET request
 // has this tag, weak or strong, or "*".
-bool is_not_modified(const HttpRequest& request, const std::optional<std::string>& tag);
+bool is_not_modified(const HttpRequest& request, std::string_view tag);
 
 }  // namespace quorate

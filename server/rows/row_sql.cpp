@@ -127,7 +127,7 @@ SqlBuilder insertion(const RowLayout& layout, ColumnValues values, const RowKey&
 }
 
 Statement insert_or_update(const RowLayout& layout, const ColumnValues& values,
-                           const OnConflict& conflict, bool returns_rows) {
+                           const OnConflict& conflict, bool checks_version, bool returns_rows) {
   SqlBuilder sql = insertion(layout, values);
   const std::string key =
       conflict.key.empty()
@@ -152,17 +152,13 @@ Statement insert_or_update(const RowLayout& layout, const ColumnValues& values,
       changes +=
           (changes.empty() ? "" : ", ") + quoted_name(sql.version()) + " = " + sql.next_version();
     sql.add(changes);
+    if (checks_version) {
+      sql.add(" WHERE ").add(sql.column(sql.version())).add(" IS NOT DISTINCT FROM excluded.");
+      sql.add(quoted_name(sql.version()));
+    }
   }
   if (returns_rows) sql.returning();
   return std::move(sql).statement();
-}
-
-Query select_columns(const RowLayout& layout, const std::vector<std::string>& columns,
-                     const RowKey& key, std::string_view expression = {}) {
-  SqlBuilder sql(layout);
-  sql.add("SELECT ").add(sql.columns(columns)).add(expression.empty() ? "" : ", ").add(expression);
-  sql.add(" FROM ").table().where_key(key).add(" LIMIT 1");
-  return std::move(sql).query();
 }
 
 // For a change that has no column to set.
@@ -174,6 +170,15 @@ Statement keep_row(const RowLayout& layout, const RowKey& key, const RowConditio
 
 }  // namespace
 
+std::optional<Value> named_version(const ColumnValues& values, const RowLayout& layout) {
+  if (!layout.version) return std::nullopt;
+  const auto found =
+      std::ranges::find(values, layout.columns[*layout.version], &ColumnValues::value_type::first);
+  if (found == values.end() || is_version_data(layout.kind_of_version, found->second))
+    return std::nullopt;
+  return found->second;
+}
+
 RowCondition version_condition(const RowLayout& layout, const RowPrecondition& precondition) {
   if (precondition.kind != RowPrecondition::Kind::version) return {};
   const SqlBuilder sql(layout);
@@ -181,11 +186,11 @@ RowCondition version_condition(const RowLayout& layout, const RowPrecondition& p
 }
 
 Query select_row(const RowLayout& layout, const RowKey& key, std::string_view expression) {
-  return select_columns(layout, layout.selected, key, expression);
-}
-
-Query select_version(const RowLayout& layout, const RowKey& key) {
-  return select_columns(layout, {layout.columns[*layout.version]}, key);
+  SqlBuilder sql(layout);
+  sql.add("SELECT ").add(sql.columns(layout.selected));
+  sql.add(expression.empty() ? "" : ", ").add(expression);
+  sql.add(" FROM ").table().where_key(key).add(" LIMIT 1");
+  return std::move(sql).query();
 }
 
 Statement insert_row(const RowLayout& layout, ColumnValues values) {
@@ -199,13 +204,23 @@ std::vector<Statement> insert_rows(const RowLayout& layout, std::vector<ColumnVa
   const auto may_keep = [&](const auto& value) {
     return conflict.if_exists == IfExists::update && keeps_stored_json(layout, value.first);
   };
-  for (ColumnValues& row : rows) add_version(layout, row), std::ranges::sort(row, {}, name_of);
+  std::vector<bool> is_checked;
+  for (ColumnValues& row : rows) {
+    is_checked.push_back(conflict.if_exists == IfExists::update && named_version(row, layout));
+    add_version(layout, row);
+    std::ranges::sort(row, {}, name_of);
+  }
+  const auto checks = [&](const ColumnValues& row) -> bool {
+    return is_checked[static_cast<std::size_t>(&row - rows.data())];
+  };
   for (auto first = rows.begin(); first != rows.end();) {
+    const bool checks_version = checks(*first);
     const auto last = std::find_if(first, rows.end(), [&](const ColumnValues& row) {
-      return !std::ranges::equal(row, *first, {}, name_of, name_of);
+      return checks(row) != checks_version ||
+             !std::ranges::equal(row, *first, {}, name_of, name_of);
     });
-    Statement& statement =
-        statements.emplace_back(insert_or_update(layout, *first, conflict, returns_rows));
+    Statement& statement = statements.emplace_back(
+        insert_or_update(layout, *first, conflict, checks_version, returns_rows));
     ParameterRowsWriter writer;
     for (auto row = first; row != last; ++row) {
       for (const auto& [column, value] : *row) writer.put(value);
@@ -220,7 +235,7 @@ std::vector<Statement> insert_rows(const RowLayout& layout, std::vector<ColumnVa
     first = width == 0 ? first + 1 : last;
     if (width != 0) statement.rows = writer.take(width, {});
     statement.parameters = {};
-    statement.expect_rows.reset();
+    if (!checks_version) statement.expect_rows.reset();
   }
   return statements;
 }

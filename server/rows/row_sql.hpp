@@ -20,6 +20,9 @@ namespace quorate {
 // Values with the names of their columns, all of which the table has.
 using ColumnValues = std::vector<std::pair<std::string, Value>>;
 
+// Returns the counter that the values name, if they do.
+std::optional<Value> named_version(const ColumnValues& values, const RowLayout& layout);
+
 // What a row must meet, besides having its key. Without `sql`, every row does.
 struct RowCondition {
   std::string sql = {};
@@ -31,8 +34,6 @@ RowCondition version_condition(const RowLayout& layout, const RowPrecondition& p
 // Selects the row with this key, if it exists. It has the columns layout.selected, and then the
 // value of `expression` if there is one.
 Query select_row(const RowLayout& layout, const RowKey& key, std::string_view expression = {});
-// Selects only its version. The layout must have one.
-Query select_version(const RowLayout& layout, const RowKey& key);
 
 enum class IfExists { fail, skip, update };
 // What to do with a row whose key is there already.
@@ -42,6 +43,7 @@ struct OnConflict {
   std::vector<std::string> key = {};
 };
 // Inserts rows in order. Those that follow one another and have the same columns share a statement.
+// An update of a row that names another version than the stored one fails with row_count_mismatch.
 std::vector<Statement> insert_rows(const RowLayout& layout, std::vector<ColumnValues> rows,
                                    const OnConflict& conflict, bool returns_rows);
 

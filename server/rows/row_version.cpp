@@ -5,9 +5,16 @@
 #include <charconv>
 #include <cmath>
 
+#include "common/values/column_kind.hpp"
 #include "core/util/ascii.hpp"
 
 namespace quorate {
+
+bool has_counter(const TableDescription& table, SqlDialect dialect) {
+  const ColumnDescription* const column = table.version_column();
+  return table.kind == TableDescription::Kind::table && column != nullptr &&
+         (dialect == SqlDialect::sqlite || is_numeric(column_kind(column->type, dialect)));
+}
 
 VersionKind version_kind(const ColumnDescription& column) {
   const std::string type = to_upper(column.type);

@@ -6,6 +6,7 @@
 
 #include "core/data/table_description.hpp"
 #include "core/data/value.hpp"
+#include "core/sql/sql_lexer.hpp"
 
 namespace quorate {
 
@@ -18,6 +19,9 @@ struct VersionKind {
   // Its default is no counter, so a new row gets that instead of 1.
   bool has_own_default = false;
 };
+
+// PostgreSQL cannot count in a column that is not numeric.
+bool has_counter(const TableDescription& table, SqlDialect dialect);
 
 VersionKind version_kind(const ColumnDescription& column);
 

@@ -1,5 +1,7 @@
 #include "server/rows/table_json.hpp"
 
+#include "server/rows/row_version.hpp"
+
 namespace quorate {
 
 namespace {
@@ -29,15 +31,13 @@ JsonTree to_json(const ColumnDescription& column) {
 
 }  // namespace
 
-JsonTree to_json(const TableDescription& table) {
-  const bool is_versioned =
-      table.kind == TableDescription::Kind::table && table.version_column() != nullptr;
+JsonTree to_json(const TableDescription& table, SqlDialect dialect) {
   JsonTree columns = JsonTree::array();
   for (const ColumnDescription& column : table.columns) columns.push_back(to_json(column));
   return {{"name", table.name},
           {"kind", name_of(table.kind)},
           {"without_rowid", table.without_rowid},
-          {"versioned", is_versioned},
+          {"versioned", has_counter(table, dialect)},
           {"columns", std::move(columns)}};
 }
 

@@ -3,10 +3,11 @@
 
 #include "common/json/json_tree.hpp"
 #include "core/data/table_description.hpp"
+#include "core/sql/sql_lexer.hpp"
 
 namespace quorate {
 
 // Returns {"name":...,"kind":...,...,"columns":[...]}
-JsonTree to_json(const TableDescription& table);
+JsonTree to_json(const TableDescription& table, SqlDialect dialect);
 
 }  // namespace quorate

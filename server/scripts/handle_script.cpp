@@ -82,6 +82,7 @@ HandlerResult post_script(const ServedDatabase& served, const HttpRequest& reque
   Transaction transaction{.statements = std::move(script.statements),
                           .checks_references_at_end = reader.checks_references_at_end(),
                           .keeps_orphans = plan.keeps_orphans,
+                          .is_dump = plan.dump_bytes != 0,
                           .mode = options->mode};
   if (options->is_dry_run) {
     transaction.statements.back().repetition =

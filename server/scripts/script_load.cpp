@@ -101,6 +101,7 @@ awaitable<Result<std::optional<WriteReceipt>>> ScriptLoad::run_next() {
     Transaction opening = new_step({{.sql = "SELECT 1"}});
     opening.checks_references_at_end = reader_->checks_references_at_end();
     opening.keeps_orphans = plan_.keeps_orphans;
+    opening.is_dump = plan_.dump_bytes != 0;
     if (!options_.is_dry_run) opening.key = key_;
     Result<WriteReceipt> opened =
         co_await lock_.try_step(std::move(opening), deadline_after(options_.timeout));

@@ -37,10 +37,7 @@ Result<std::string> try_and_identify(const std::string& target, const std::stop_
 
 SettingsFollower::SettingsFollower(RunningCluster& running, const NodeSettings& node,
                                    AppliedSettings& applied, SettingPeers& peers)
-    : running_(running),
-      node_(node),
-      applied_(applied),
-      peers_(peers) {
+    : running_(running), node_(node), applied_(applied), peers_(peers) {
   apply_again();
   thread_ = repeat_in_background(
       [this, was_ready = running.databases() == nullptr](const std::stop_token& stop) mutable {

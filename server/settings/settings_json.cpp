@@ -19,7 +19,8 @@ JsonTree to_json(const Setting& setting, const SettingsOverview& overview) {
       overrides.push_back(
           {{"node", node}, {"value", own->second.value}, {"source", own->second.source}});
   }
-  const bool is_shared = overview.has_cluster_scope && is_of_cluster(setting.name);
+  const bool is_shared =
+      overview.has_cluster_scope && (is_of_cluster(setting.name) || setting.name == "mode");
   const auto stored = overview.values.find(setting.name);
   return {{"name", setting.name},
           {"scope", is_shared ? "cluster" : "node"},

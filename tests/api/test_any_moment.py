@@ -97,7 +97,7 @@ def test_a_time_comes_back(make_server, tmp_path):
     assert "No changes found in ts." in misspelt.stderr and "The backup ends at" in misspelt.stderr
     early = run("restore", "--from", tmp_path / "backups", "--to", "2020-01-01T00:00:00Z", "--db", tmp_path / "s.db")
     assert early.returncode == 1 and "begins later" in early.stderr
-    assert "UTC" in run("restore", "--from", tmp_path / "backups", "--to", "yesterday", "--db", tmp_path / "s.db").stderr
+    assert "zone" in run("restore", "--from", tmp_path / "backups", "--to", "yesterday", "--db", tmp_path / "s.db").stderr
 
 
 def test_the_history_of_a_table_shows_when_it_was_dropped(make_server, tmp_path):

@@ -48,3 +48,17 @@ def test_an_ambiguous_time_is_refused(make_server: Any, tmp_path: pathlib.Path, 
     assert f"--to {indexes[2]} includes" in refused.stderr
     assert restored_rows(place, tmp_path / "r.db", "SELECT a FROM t", *options, indexes[2]) == [[1], [2], [3]]
     assert restored_rows(place, tmp_path / "early.db", "SELECT a FROM t", *options, times[0]) == []
+
+
+def test_a_time_needs_its_zone(make_server, tmp_path):
+    place = tmp_path / "backup"
+    server = make_server("--backup-to", place, "--backup-every-ms", 50)
+    wait_for_backup(server)
+    server.must_write("CREATE TABLE t (a)")
+    in_new_york = datetime.datetime.now(datetime.timezone(datetime.timedelta(hours=-5)))
+    time.sleep(0.01)
+    server.must_write("INSERT INTO t VALUES (1)")
+    wait_for_backup(server)
+    refused = run("restore", "--from", place, "--db", tmp_path / "r.db", "--to", f"{in_new_york:%F %T}")
+    assert refused.returncode == 1 and "its zone" in refused.stderr
+    assert restored_rows(place, tmp_path / "r.db", "SELECT a FROM t", "--to", in_new_york.isoformat()) == []

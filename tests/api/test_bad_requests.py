@@ -207,5 +207,5 @@ def test_a_result_that_is_too_large(server):
     assert_problem(server.write("INSERT INTO guarded VALUES (1)", sql), 413, "result_too_large", statement=1)
     rows = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 100001) SELECT i FROM n"
     assert_problem(server.write("INSERT INTO guarded VALUES (1)", rows), 413, "result_too_large", statement=1)
-    answer = server.query(rows).json()
+    answer = server.query(rows, max_rows=100_000).json()
     assert answer["truncated"] is True and len(answer["rows"]) == 100_000

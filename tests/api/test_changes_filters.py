@@ -113,6 +113,15 @@ def test_filters_agree_with_the_rows_api(server, columns, options, count):
     with contextlib.ExitStack() as stack:
         session = stack.enter_context(requests.Session())
         url = server.url + "/v1/changes"
+
+        def is_valid(condition):
+            """The rows API refuses a value that the column cannot be compared with, and so do feeds."""
+            status = session.get(f"{server.url}/v1/tables/{table}/rows", params=condition).status_code
+            assert status == 200 or session.get(url, params={"tables": table, **condition}).status_code == 400
+            return status == 200
+
+        stored, indexed = list(filter(is_valid, stored)), list(filter(is_valid, indexed))
+        assert len(stored) > count * 0.7
         streams = [stack.enter_context(EventStream(url, {"tables": table, **each})) for each in indexed]
         for each in streams:
             each.until("progress")

@@ -114,10 +114,10 @@ def test_a_zero_that_may_be_part_of_a_version_is_named(server, load):
 
 
 @pytest.mark.sqlite_only
-def test_text_for_booleans_and_blobs_is_named(server, load):
+def test_text_for_blobs_is_named(server, load):
     server.must_write("CREATE TABLE t (yes BOOLEAN, bytes BLOB, digit BOOLEAN)")
-    said = load("yes,bytes,digit\nmaybe,hello,1\n")[1]
-    assert 'BOOLEAN, first "maybe"' in said and 'BLOB, first "hello"' in said and "digit" not in said
+    said = load("yes,bytes,digit\nno,hello,1\n")[1]
+    assert 'BLOB, first "hello"' in said and "digit" not in said
 
 
 def test_a_header_that_is_repeated_may_be_a_row(server, load):
@@ -156,7 +156,8 @@ def test_numbers_are_named_where_they_are_not(server, load):
         is_done, said = load(refused)
         assert not is_done and cause in said
     assert load(data, decimal="comma")[0] and load(data, decimal="point")[0]
-    assert 'first "n/a" on line 2' in load("amount\nn/a\n")[1]
+    assert 'Line 2: "n/a" is not a number' in load("amount\nn/a\n")[1]
+    assert load("amount\nn/a\n", conversions="accept")[0]
     assert server.rows("SELECT amount FROM t") == [[5], [1.234], [5], [1234], ["n/a"]]
 
 

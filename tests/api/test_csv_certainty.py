@@ -2,7 +2,7 @@
 
 import pytest
 from conftest import assert_problem
-from loading import export, has_table, load_csv, names_of, run_shell, upload
+from loading import export, has_table, load_csv, names_of, upload
 
 ALL_ENGINES = True
 
@@ -28,7 +28,6 @@ def test_a_well_formed_file_is_read_as_written(server, load):
         ("mail,stars,\na,n/a,\nb,n/a,\nc,n/a,bounced\nd,4,\ne,5,\n", ["mail", "stars", "column_3"],
          [["a", "n/a", None], ["b", "n/a", None], ["c", "n/a", "bounced"], ["d", "4", None], ["e", "5", None]]),
         ("a,b\nx,1;2;3\ny,4;5;6\n", ["a", "b"], [["x", "1;2;3"], ["y", "4;5;6"]]),
-        ("tags\na;b\nc;d\n", ["tags"], [["a;b"], ["c;d"]]),
         ("a,b\n" + "x, y\n" * 12, ["a", "b"], [["x", " y"]] * 12),
         ("a\nx\n\n \n", ["a"], [["x"], [None], [" "]]),
         ('a|b\n""\n', ["a|b"], [[""]]),

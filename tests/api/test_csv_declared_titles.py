@@ -40,7 +40,7 @@ def test_rows_are_not_skipped_as_declared_titles(server: Server, tmp_path: Path)
         (CLEAN, 2),
         ("mail,stars,\na,n/a,\nb,n/a,\nc,n/a,bounced\nd,4,\ne,5,\n", 5),
         ("Report,,\nmail,stars,\na,n/a,\nc,n/a,bounced\nd,4,\n", 3),
-        ("tags\na;b\nc;d\n", 2),
+        ("tags\na;b\nc;d\n", None),
         (",a\n0,x\n1,y\n", 2),
         ("mail,stars,\na,n/a,\n\nc,n/a,bounced\nd,4,\n", None),
         ("name,\nAda,\nBob,late\nCy,5\n", None),

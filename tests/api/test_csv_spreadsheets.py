@@ -50,7 +50,7 @@ def test_a_table_below_a_title_never_silently_becomes_one_column(server, tmp_pat
         is_done, said = load_csv("api", server, tmp_path, "Harbour fees\n" + table)
         assert not is_done and '"Harbour fees" is a title, use header_line=2' in said and not has_table(server, "t")
     is_done, said = load_csv("api", server, tmp_path, "Boat tags\nred;old;long\nblue;old;short\n")
-    assert is_done and "header_line=2" in said and names_of(server, "t") == ["Boat tags"]
+    assert not is_done and "header_line=2" in said and not has_table(server, "t")
 
 
 def test_decimal_commas_do_not_compete_with_the_separator(server, tmp_path):

@@ -147,7 +147,6 @@ def test_the_command_line_wins_over_the_environment(server, quorate):
     assert "no such table" in quorate("sql", "--database", "main", "SELECT * FROM own", QUORATE_DATABASE="a", status=1)
     assert "two databases" in quorate("sql", "--url", a, "--database", "b", "SELECT 1", status=1)
     assert "two databases" in quorate("sql", "SELECT 1", QUORATE_URL=a, QUORATE_DATABASE="main", status=1)
-    assert chosen("--url", f"{server.url}/console", "--database", "a") == "a"
     for url in (f"{server.url}/db/", f"{a}/v1"):
         quorate("sql", "--url", url, "SELECT 1", status=1)
     quorate("sql", "--database", "", "SELECT 1", status=2)

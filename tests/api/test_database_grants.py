@@ -154,11 +154,11 @@ def test_connections_that_last_end_with_the_grant(server):
 
 
 @pytest.mark.parametrize(("role", "claim", "expected"), [
-    ("", None, ["unknown", "write", "unknown"]), ("", "shop", ["unknown", "unknown", "write"]),
+    ("", None, ["unknown"] * 3), ("", "shop", ["unknown", "unknown", "write"]),
     ("", ["blog", "main", "absent"], ["read", "write", "unknown"]), ("", [], ["unknown"] * 3),
     ("", "*", ["unknown"] * 3), ("", "", ["unknown"] * 3), ("", 7, ["refused"] * 3),
     ("", {"a": "shop"}, ["refused"] * 3),
-    ("root", None, ["admin"] * 3), ("root", "shop", ["unknown", "unknown", "admin"])], ids=str)
+    ("root", None, ["unknown"] * 3), ("root", "shop", ["unknown", "unknown", "admin"])], ids=str)
 def test_a_claim_names_the_databases(server, role, claim, expected):
     who = bearer(KEY.token(role=role, app={"tenant": claim}))
     assert everywhere(server, who) == expected

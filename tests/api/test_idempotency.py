@@ -66,7 +66,7 @@ def test_a_key_stands_for_one_request_only(server, key, change):
         assert_problem(send(server, key, {**insert("k"), **change}), 400, "malformed_request")
         return
     problem = assert_problem(send(server, key, {**insert("k"), **change}), 422, "idempotency_key_reused",
-                             outcome="not_applied", retryable=False)
+                             outcome="unknown", retryable=False)
     assert key in problem["detail"]
     assert server.ENGINE != "sqlite" or str(first.json()["index"]) in problem["detail"]
     assert server.position() == before

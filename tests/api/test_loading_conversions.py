@@ -42,11 +42,11 @@ def test_a_value_that_its_column_would_change_is_refused(server, load):
         ("NUMERIC", '"-12,345,678,901,234,567,891"', -1.2345678901234567e19), ("REAL", "9007199254740993", 2.0**53),
     ):
         server.must_write("DROP TABLE IF EXISTS t", f"CREATE TABLE t (n TEXT, v {kind})")
-        data = f"n,v\na,1\nb,{text}\n"
+        data = f"n,v\na,0\nb,{text}\n"
         is_done, said = load(data)
         assert not is_done and "Line 3" in said and '"v"' in said and "conversions=accept" in said, (kind, said)
         assert server.rows("SELECT * FROM t") == []
-        assert load(data, conversions="accept")[0] and server.rows("SELECT v FROM t") == [[1], [stored]]
+        assert load(data, conversions="accept")[0] and server.rows("SELECT v FROM t") == [[0], [stored]]
 
 
 @pytest.mark.sqlite_only
@@ -58,12 +58,12 @@ def test_a_value_of_json_that_its_column_would_change_is_refused(server):
     ):
         for line in ({"v": value, "n": "b"}, ["b", value]):
             server.must_write("DROP TABLE IF EXISTS t", f"CREATE TABLE t (n TEXT, g AS (1), v {kind})")
-            data = '{"g":1,"v":1}\n' + json.dumps(line)
+            data = '{"g":1,"v":0}\n' + json.dumps(line)
             said = assert_problem(upload(server, data, NDJSON, table="t"), 400, "malformed_request", line=2)["detail"]
             assert said.count("Line") == 1 and '"v"' in said and "conversions=accept" in said, (kind, said)
             assert server.rows("SELECT * FROM t") == []
             assert upload(server, data, NDJSON, table="t", conversions="accept").ok
-            assert server.rows("SELECT v FROM t") == [[1], [stored]]
+            assert server.rows("SELECT v FROM t") == [[0], [stored]]
 
 
 def test_an_integer_of_json_is_not_rounded_to_a_real(server):

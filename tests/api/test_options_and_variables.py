@@ -162,7 +162,8 @@ def test_the_commands_that_set_up_a_node(tmp_path):
                 "--listen": f"127.0.0.1:{free_port()}", "--peer-listen": f"127.0.0.1:{free_port()}"}
 
     def start(node, command, chosen, *arguments):
-        assert set(chosen) == set(TREE[command]) & {*SETTINGS, "--config"} - {"--backup-key-file", "--cluster-id"}
+        of_cluster = {"--backup-key-file", "--cluster-id", "--mode"}
+        assert set(chosen) == set(TREE[command]) & {*SETTINGS, "--config"} - of_cluster
         node.url = f"https://{chosen['--listen']}"
         node.launch([BINARY, *words_of(command, chosen), *arguments]).wait_ready()
 

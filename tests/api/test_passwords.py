@@ -2,6 +2,8 @@
 
 import json
 
+from unittest.mock import ANY
+
 import pytest
 from conftest import Server, assert_problem
 
@@ -27,7 +29,7 @@ def guarded(tmp_path_factory):
 def bob(guarded):
     response = guarded.put("/v1/users/bob", {**BOB, "password": OLD})
     assert response.ok, response.text
-    return response.json()
+    return response.json() | {"etag": ANY}
 
 
 def user_set(server, *arguments, pipe="", status=0):
@@ -54,11 +56,6 @@ def test_without_a_role_the_other_permissions_stay(guarded, bob):
                                                    "limits": {**bob["limits"], "concurrent_requests": 7}}
     user_set(guarded, "bob", "--table", "ORDERS=read")
     assert guarded.get("/v1/users/bob").json()["tables"] == {"ORDERS": "read", "salaries": "none"}
-
-
-def test_a_role_names_the_permissions_that_it_removes(guarded, bob):
-    assert user_set(guarded, "bob", "--role", "write", "--table", "salaries=none") == ""
-    assert "salaries=none no longer holds" in user_set(guarded, "bob", "--role", "read")
 
 
 def test_nobody_is_created_without_a_role(guarded):

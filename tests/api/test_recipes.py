@@ -87,7 +87,7 @@ def test_the_readme_from_top_to_bottom(make_server, tmp_path):
 
 def test_the_tour_from_top_to_bottom(make_server, tmp_path):
     answers = follow(ROOT / "docs/start/tour.md", make_server(), tmp_path)
-    assert any('ETag: "3"' in each and '"version":4' in each for each in answers), answers
+    assert any('ETag: "3-' in each and '"version":4' in each for each in answers), answers
 
 
 def test_another_answer_is_noticed():

@@ -69,7 +69,7 @@ def test_an_empty_moment_does_not_mean_the_latest(tmp_path):
 
 def test_a_restore_changes_nothing_that_is_there_and_invents_no_date(tmp_path):
     restore = ["restore", "--from", tmp_path, "--db", tmp_path / "a.db"]
-    assert "no valid date" in run(*restore, "--to", "2027-02-30T00:00:00Z").stderr
+    assert "nor a time" in run(*restore, "--to", "2027-02-30T00:00:00Z").stderr
     (tmp_path / "a.db-wal").touch()
     assert "a.db-wal exists" in run(*restore).stderr
 

@@ -8,6 +8,7 @@ import json
 import math
 import os
 import random
+import re
 from typing import Any
 from urllib.parse import quote
 
@@ -43,6 +44,8 @@ def random_filter(rng: random.Random, column: str, declared: str) -> tuple[str, 
     """As a URL has it, as SQL, and the parameters of that."""
     operator = rng.choice([*OPERATORS, "gt", "lte", "like", "in", "is"])
     texts = rng.sample([*SPELLINGS, *TEXTS], 6)
+    if operator in OPERATORS and re.search("INT|REAL|NUM|DEC|DOUB|FLOA|BOOL|DATE", declared):
+        texts[0] = rng.choice([*SPELLINGS])  # other values are converted or refused
     if operator == "is":
         return rng.choice([("is.null", f"{column} IS NULL", []), ("is.not_null", f"{column} IS NOT NULL", [])])
     if operator == "like":

@@ -146,10 +146,11 @@ def test_a_version_that_is_data_is_not_counted_up(server, make_table, declared, 
     assert rows.must_post({"id": 1}).json()["version"] == data
     assert rows.patch(1, {"t": "a"}, match="*").json() == {"id": 1, "t": "a", "version": data}
     assert rows.put(1, {"t": "b"}, match="*").json() == {"id": 1, "t": "b", "version": data}
-    assert rows.patch(1, {"version": "v2"}, match="*").json()["version"] == "v2"
-    assert rows.put(1, {"version": "v3"}, match="*").json()["version"] == "v3"
+    assert rows.patch(1, {"version": "v2"}, match="*", conversions="accept").json()["version"] == "v2"
+    assert rows.put(1, {"version": "v3"}, match="*", conversions="accept").json()["version"] == "v3"
     for row, stored in (({"id": 1, "t": "c"}, "v3"), ({"id": 1, "version": "v4"}, "v4")):
-        done = server.post(rows.path.removesuffix("rows") + "batch", {"if_exists": "update", "rows": [row]})
+        done = server.post(rows.path.removesuffix("rows") + "batch?conversions=accept",
+                           {"if_exists": "update", "rows": [row]})
         assert done.json()["rows"][0]["version"] == stored
-    rows.must_post({"id": 2, "version": 7})
+    assert rows.post({"id": 2, "version": 7}, conversions="accept").ok
     assert float(rows.patch(2, {"t": "a"}, match="*").json()["version"]) == 8

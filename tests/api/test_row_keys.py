@@ -75,7 +75,7 @@ def test_keys_of_other_types(make_table):
         assert loose.server.get(created.headers["Location"]).json()["id"] == key
     assert loose.get("5").json()["a"] == "int" and loose.get("text:5").json()["a"] == "str"
     # A key may hold NULL, which no path can name; pages show such rows all the same.
-    assert "Location" not in loose.must_post({"id": None}).headers
+    assert "Location" not in loose.post({"id": None}, conversions="accept").headers
     real = make_table("CREATE TABLE {} (id REAL PRIMARY KEY, version INTEGER)")
     assert real.server.get(real.must_post({"id": 1.5}).headers["Location"]).json()["id"] == 1.5
 

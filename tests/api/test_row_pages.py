@@ -98,7 +98,7 @@ def test_pages_while_others_insert(server, rows):
 def test_pages_of_every_kind_of_key(make_table, definition, keys):
     rows = make_table("CREATE TABLE {} " + definition)
     for v, (a, b) in enumerate(keys + [key for key in keys if None in key]):
-        rows.must_post({"a": a, "b": b, "v": v})
+        assert rows.post({"a": a, "b": b, "v": v}, conversions="accept").ok
     everything = rows.get(limit=1000).json()["rows"]
     assert sorted(row["v"] for row in everything) == list(range(len(everything))) and len(everything) >= len(keys)
     for limit in (1, 2, 5):

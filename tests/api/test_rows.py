@@ -15,21 +15,25 @@ BIG = 9223372036854775807
 
 # --- the life of a row ---
 
+def version_in(tag):
+    return int(tag.strip('"').split("-")[0])
+
+
 def test_the_life_of_a_row(server, rows):
     created = rows.post({"value": "a"})
     assert created.status_code == 201
     assert created.json() == {"id": 1, "value": "a", "version": 1}
-    assert created.headers["ETag"] == '"1"'
+    assert version_in(created.headers["ETag"]) == 1
     assert created.headers["Location"] == rows.path + "/1"
     assert int(created.headers["Quorate-Index"]) > 0
 
     read = server.get(created.headers["Location"])
-    assert read.json() == created.json() and read.headers["ETag"] == '"1"'
+    assert read.json() == created.json() and version_in(read.headers["ETag"]) == 1
     assert read.headers["Quorate-Index"] >= created.headers["Quorate-Index"]
 
     patched = rows.patch(1, {"value": "b"}, match=read.headers["ETag"])
     assert (patched.status_code, patched.json()) == (200, {"id": 1, "value": "b", "version": 2})
-    assert patched.headers["ETag"] == '"2"'
+    assert version_in(patched.headers["ETag"]) == 2
     assert int(patched.headers["Quorate-Index"]) > int(created.headers["Quorate-Index"])
 
     replaced = rows.put(1, {"value": "c"}, match='"2"')
@@ -44,12 +48,12 @@ def test_the_life_of_a_row(server, rows):
 
 
 def test_not_modified(rows):
-    rows.must_post({"value": "a"})
-    for known in ('"1"', 'W/"1"', '"7", "1"', "*"):
+    tag = rows.must_post({"value": "a"}).headers["ETag"]
+    for known in (tag, f"W/{tag}", f'"7", {tag}', "*"):
         response = rows.get(1, headers={"If-None-Match": known})
         assert response.status_code == 304 and response.content == b"", known
-        assert response.headers["ETag"] == '"1"' and "Content-Length" not in response.headers
-    assert rows.get(1, headers={"If-None-Match": '"2"'}).status_code == 200
+        assert version_in(response.headers["ETag"]) == 1 and "Content-Length" not in response.headers
+    assert rows.get(1, headers={"If-None-Match": '"1"'}).status_code == 200
     assert_problem(rows.get(9, headers={"If-None-Match": "*"}), 404, "not_found")
 
 
@@ -113,7 +117,7 @@ def test_rows_that_a_trigger_adds_elsewhere_do_not_count(server, make_table):
 def test_put_with_if_none_match_creates(rows):
     created = rows.put(7, {"value": "a"}, none_match="*")
     assert (created.status_code, created.json()) == (201, {"id": 7, "value": "a", "version": 1})
-    assert created.headers["Location"] == rows.path + "/7" and created.headers["ETag"] == '"1"'
+    assert created.headers["Location"] == rows.path + "/7" and version_in(created.headers["ETag"]) == 1
     problem = assert_problem(rows.put(7, {"value": "b"}, none_match="*"), 412, "precondition_failed", current_version=1,
                              outcome="not_applied")
     assert "already" in problem["detail"]
@@ -154,7 +158,7 @@ def test_another_version_is_refused_and_told(rows):
         for response in (rows.put(1, {"value": "b"}, match=match), rows.patch(1, {"value": "b"}, match=match),
                          rows.delete(1, match=match)):
             assert_problem(response, 412, "precondition_failed", current_version=5, outcome="not_applied")
-            assert response.headers["ETag"] == '"5"'
+            assert version_in(response.headers["ETag"]) == 5
     assert rows.get(1).json()["value"] == "a"
     big = rows.patch(1, {}, match='"4"', integers="string")
     assert big.json()["current_version"] == "5"
@@ -174,11 +178,11 @@ def test_any_version(rows):
     assert rows.delete(1, match="*").status_code == 204
 
 
-def test_a_row_whose_version_is_null_has_no_tag_and_gets_one(make_table):
+def test_a_row_whose_version_is_null_gets_one(make_table):
     rows = make_table("CREATE TABLE {} (id INTEGER PRIMARY KEY, version INTEGER)")
-    assert "ETag" not in rows.must_post({"version": None}).headers
+    assert "-" not in rows.must_post({"version": None}).headers["ETag"]
     assert_problem(rows.patch(1, {}, match='"1"'), 412, "precondition_failed", current_version=None)
-    assert rows.patch(1, {}, match="*").headers["ETag"] == '"1"'
+    assert version_in(rows.patch(1, {}, match="*").headers["ETag"]) == 1
 
 
 def test_key_and_version_may_be_sent_back_but_not_changed(rows):
@@ -210,8 +214,8 @@ def test_of_many_writers_one_wins_each_version(server, rows):
     with ThreadPoolExecutor(16) as pool:
         wins = [win for list_ in pool.map(compete, range(16)) for win in list_]
     # Every version was the base of exactly one change, and each change made the next one.
-    assert sorted(int(old.strip('"')) for old, _ in wins) == list(range(1, len(wins) + 1))
-    assert all(int(new.strip('"')) == int(old.strip('"')) + 1 for old, new in wins)
+    assert sorted(version_in(old) for old, _ in wins) == list(range(1, len(wins) + 1))
+    assert all(version_in(new) == version_in(old) + 1 for old, new in wins)
     assert rows.get(1).json()["version"] == len(wins) + 1
     assert len(wins) >= 10, "who fails does so because another has won, so every try of one writer sees a new version"
 
@@ -234,7 +238,7 @@ def test_a_refusal_never_names_the_version_that_the_client_sent(rows):
         stop.set()
         toggling.join()
     assert {answer.status_code for answer in answers} <= {200, 404, 412}
-    assert [answer.text for answer in answers if answer.headers.get("ETag") == '"1"'] == []
+    assert [answer.text for answer in answers if answer.headers.get("ETag", "").startswith('"1-')] == []
 
 
 def test_a_change_that_is_sent_again_with_its_key_is_answered_as_the_first_time(rows):
@@ -295,7 +299,7 @@ def test_bodies_that_are_no_row(make_table):
     for response in (rows.post({"a": 1}), rows.post({"id": 1}), rows.put(9, {"a": 1}, none_match="*")):
         problem = assert_problem(response, 422, "constraint_failed")
         assert "statement" not in problem
-    assert_problem(rows.post({"id": "x"}), 422, "sql_error")
+    assert_problem(rows.post({"id": "x"}), 400, "malformed_request")
     assert rows.must_post({"id": 2}).json() == {"id": 2, "a": None, "g": None, "version": 1}
     assert rows.get(1).json()["a"] == 1
 
@@ -333,7 +337,7 @@ def test_paths_around_rows(server, rows):
     assert_problem(response, 405, "method_not_allowed")
     assert response.headers["Allow"] == "GET, HEAD, POST"
     assert_problem(rows.delete(1, body={}, match="*"), 400, "malformed_request")
-    assert server.session.head(rows.url(1)).headers["ETag"] == '"1"'
+    assert version_in(server.session.head(rows.url(1)).headers["ETag"]) == 1
 
 
 def test_options_of_a_write(make_server):

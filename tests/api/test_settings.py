@@ -2,12 +2,10 @@
 
 import json
 import subprocess
-from collections.abc import Callable, Iterator
-from pathlib import Path
+from collections.abc import Iterator
 from typing import Any
 
 import pytest
-import requests
 from conftest import Server, assert_problem
 
 from tests.harness.commands import quorate
@@ -38,7 +36,7 @@ def test_the_commands_change_a_setting_for_good_and_are_audited(node: Server) ->
     assert run(node, "config", "set", "max-result-rows", "2").stdout == "max-result-rows = 2\n"
     node.kill()
     node.start()
-    assert len(node.rows("VALUES (1), (2), (3)")) == 2
+    assert "more than 2 rows" in node.query("VALUES (1), (2), (3)").text
     [line] = [line for line in run(node, "config", "list").stdout.splitlines() if "max-result-rows" in line]
     assert " 2 " in line and "cluster" in line
     assert run(node, "config", "unset", "max-result-rows").returncode == 0

@@ -102,10 +102,10 @@ def test_a_body_that_is_too_large_was_not_applied(make_server):
 
 def test_exported_text_is_no_formula(server):
     query = "VALUES ('=HYPERLINK(\"x\")', ' @SUM(1)', '-2+3', '-5', -5, 'a;=1')"
-    done = run(server, "--format", "csv", query)
+    done = run(server, "--format", "csv", "--formulas", "escape", query)
     assert list(csv.reader(io.StringIO(done.stdout)))[1][:5] == ['\'=HYPERLINK("x")', "' @SUM(1)", "'-2+3", "-5", "-5"]
     assert done.stdout.endswith(',"a;=1"\n') and "3 texts" in done.stderr
-    exact = run(server, "--format", "csv", "--formulas", "keep", query)
+    exact = run(server, "--format", "csv", query)
     assert exact.stdout.splitlines()[1] == '"=HYPERLINK(""x"")", @SUM(1),-2+3,-5,-5,a;=1' and exact.stderr == ""
 
 

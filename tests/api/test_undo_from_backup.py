@@ -54,7 +54,7 @@ def test_a_delete_without_where(db: Server) -> None:
     assert line.endswith(f"index {index}  orders: 500 deleted")
     done = from_backup(db, "undo", index)
     assert done.returncode == 0, done.stderr
-    assert "also those of other clients" in done.stdout and "items: 500 inserted; orders: 500 inserted" in done.stdout
+    assert "items: 500 inserted; orders: 500 inserted" in done.stdout
     assert "stay" not in done.stdout and contents(db, "orders", "items", "log") == before
     assert db.rows("SELECT rowid FROM notes('n7')") == [[7]] and not list(db.folder.glob("quorate-undo-*"))
 
@@ -87,7 +87,7 @@ def test_an_entry_in_several_parts_by_its_time(db: Server) -> None:
 def test_what_cannot_be_undone(db: Server, tmp_path: pathlib.Path) -> None:
     index = db.must_write("CREATE TABLE t (a)", "INSERT INTO t VALUES (1)")["index"]
     for arguments, words in (([index], "did more than change rows"), ([index, "--table", "t"], "created, altered"),
-                             ([index + 100], "It ends at index"), (["yesterday"], "time in UTC"),
+                             ([index + 100], "It ends at index"), (["yesterday"], "its zone"),
                              ([index, "--directory", tmp_path / "none"], "No such file")):
         refused = from_backup(db, "undo", *arguments)
         assert refused.returncode == 1 and words in refused.stderr, refused

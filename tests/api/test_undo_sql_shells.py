@@ -20,6 +20,14 @@ def rows(path, sql):
         return connection.execute(sql).fetchall()
 
 
+def restored(create, *sql):  # noqa: F811
+    """Only a dump can define something with strings in double quotes."""
+    database = create("SELECT 1")
+    database.execute(";\n".join(["BEGIN TRANSACTION", *sql, "COMMIT;"]))
+    database.start = database.write("SELECT 1")
+    return database
+
+
 def run_strictly(path, script):
     done = shell(path, STRICT + script.stdout)
     assert (script.returncode, done.returncode, done.stderr) == (0, 0, ""), script.stderr
@@ -65,15 +73,17 @@ def test_the_schema_of_a_database_without_virtual_tables_stays_distrusted(create
      'INSERT INTO "search" ("search", rowid, "mail") VALUES ("delete", old."id", "old"."mail")'),
     ("fts4 (mail)", 'DELETE FROM "search" WHERE "docid" = old.id AND "mail" != "none"')])
 def test_triggers_with_such_strings_keep_their_index_and_their_text(create, tmp_path, module, removing):  # noqa: F811
-    club = create(MEMBERS[0], f"CREATE VIRTUAL TABLE search USING {module}",
-                  *triggers('(rowid, "mail") VALUES (new.id, new.mail)', removing, 'WHEN new."mail" != "mail"'),
-                  MEMBERS[1])
+    club = restored(create, MEMBERS[0], f"CREATE VIRTUAL TABLE search USING {module}",
+                    *triggers('(rowid, "mail") VALUES (new.id, new.mail)', removing, 'WHEN new."mail" != "mail"'))
+    club.start = club.write(MEMBERS[1])
     club.write("DELETE FROM member WHERE id < 3", "INSERT INTO member VALUES (4, 'd@x', 0)")
     path = exported(club, tmp_path / "copy")
     schema = "SELECT sql FROM sqlite_master ORDER BY name"
     before = rows(path, schema)
     run_strictly(path, undo(club))
     assert (rows(path, FOUND), rows(path, schema)) == ([(1,), (2,), (3,)], before)
+    club.execute(undo(club).stdout)
+    assert club.rows(FOUND) == [[1], [2], [3]]
 
 
 # In each, <word> is a string. All other double quotes are those of names.
@@ -93,7 +103,7 @@ def spelled(quote):
 
 @pytest.mark.parametrize("mistake", ["DROP TABLE ticket", "DROP INDEX open"])
 def test_dropped_tables_and_indexes_get_single_quotes(create, tmp_path, mistake):  # noqa: F811
-    desk = create(*spelled('"'), "INSERT INTO ticket (s, n) VALUES ('new', 1), ('it''s', 1)")
+    desk = restored(create, *spelled('"'), "INSERT INTO ticket (s, n) VALUES ('new', 1), ('it''s', 1)")
     desk.write(mistake)
     path = exported(desk, tmp_path / "copy")
     run_strictly(path, undo(desk))
@@ -105,7 +115,7 @@ def test_dropped_tables_and_indexes_get_single_quotes(create, tmp_path, mistake)
 
 
 def test_the_application_may_have_created_such_a_table_again(create, tmp_path):  # noqa: F811
-    desk = create(*spelled('"'), "INSERT INTO ticket (n) VALUES (1)")
+    desk = restored(create, *spelled('"'), "INSERT INTO ticket (n) VALUES (1)")
     desk.write("DROP TABLE ticket")
     path = exported(desk, tmp_path / "copy")
     for sql in spelled('"'):

@@ -11,7 +11,7 @@ import pytest
 import requests
 from conftest import Server, assert_problem
 from page_client import OCTETS, Mount
-from tenants import ADMIN, create, must, send, serving_tenants, tenant, token_of, write
+from tenants import ADMIN, create, must, send, serving_tenants, tenant, write
 from test_database_commands import run
 from volume_client import (COLLECT, DONE, OTHER_EPOCH, OTHER_OWNER, OTHER_VERSION, Block, Host, Inode, Name,
                            new_owner)

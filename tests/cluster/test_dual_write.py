@@ -6,6 +6,8 @@ import time
 from chaos.client import NOT_APPLIED, ask
 from processes import PATIENCE_S, wait_until
 
+from tests.harness.commands import quorate
+
 DUAL_WRITE = ["--mode", "dual_write"]
 TABLE = "CREATE TABLE item (id INTEGER PRIMARY KEY, note TEXT)"
 
@@ -95,6 +97,7 @@ def test_while_a_node_is_down_a_write_is_refused_and_quorum_goes_on(make_cluster
     assert receipt["mode"] == "quorum" and dead.id in receipt["nodes"]["pending"]
     strengthened = other.write("INSERT INTO item VALUES (3, 'refused')", mode="dual_write", timeout_ms=60_000)
     assert strengthened.status_code == 503 and strengthened.json()["node"] == dead.id, strengthened.text
+    cluster.flags = []  # a node stops if its own mode is not the cluster's
     cluster.start_node(dead)
     cluster.wait_ready()
     cluster.wait_writable(dead, "INSERT INTO item VALUES (4, 'after')")
@@ -156,3 +159,22 @@ def test_two_nodes_gone_is_too_many_also_for_degraded_dual_write(make_cluster):
     cluster.wait_writable(leader, "INSERT INTO item VALUES (2, 'x')")
     assert response.json()["outcome"] == "unknown" or 1 not in ids(leader)
     cluster.check_equal()
+
+
+def test_the_mode_is_switched_by_a_setting_and_a_node_with_another_one_stops(make_cluster):
+    cluster = make_cluster()
+    quorate("config", "set", "mode", "dual_write", "--url", cluster["n1"].url)
+    assert cluster["n2"].must_write(TABLE)["mode"] == "dual_write"
+    assert "dual_write" in quorate("config", "get", "mode", "--url", cluster["n2"].url).stdout
+    cluster["n3"].stop()
+    cluster.start_node(cluster["n3"], "--mode", "quorum")
+    assert cluster["n3"].process.wait(PATIENCE_S) != 0 and "config set mode" in cluster["n3"].log_tail()
+
+
+def test_the_shell_knows_that_a_refused_write_is_not_applied(make_cluster):
+    cluster = make_cluster(flags=DUAL_WRITE)
+    cluster["n1"].must_write(TABLE)
+    cluster.others(cluster.leader())[0].kill()
+    said = quorate("sql", "--url", ",".join(node.url for node in cluster), "INSERT INTO item VALUES (1, 'x')",
+                   status=1, timeout_s=90).stderr
+    assert "nothing was written" in said.splitlines()[-1] and "may have been applied" not in said

@@ -186,3 +186,37 @@ def test_a_second_join_with_a_relative_directory_names_the_node_that_is_there(si
     result = site["first"].run(site.must("quorate cluster token") + f" --data-dir {directory}")
     assert result.returncode == 2 and "already makes this machine a node" in result.stderr, result
     assert "quorate serve --config" in result.stderr
+
+
+def test_the_hosts_of_a_replaced_machine_lose_their_tokens(tmp_path):
+    site = new_site(tmp_path)
+    try:
+        site.start_three()
+        site.request("PUT", "/v1/users/volume-host", {"role": "read"})
+        tokens = [site.request("POST", "/v1/tokens", {"user": "volume-host"}, machine).json()["token"]
+                  for machine in ("second", "third")]
+        site["third"].kill()
+        site.wait_down("n3")
+        line = site.must("quorate cluster token --replace n3")
+        assert redeem(site, line).status_code == 201
+        reads = [site["first"].run("quorate sql 'SELECT 1'", QUORATE_TOKEN=token) for token in tokens]
+        assert [read.returncode for read in reads] == [0, 1]
+    finally:
+        site.close()
+
+
+def test_init_takes_a_mode_and_join_reads_its_token_from_the_input(tmp_path):
+    site = new_site(tmp_path)
+    try:
+        line, _ = site.init("quorate cluster init --mode dual_write")
+        assert site.request("GET", "/v1/cluster").json()["mode"] == "dual_write"
+        words = site["second"].words(line.replace(token_of(line), "-"))
+        site["second"].start(["sh", "-c", 'exec "$@" < "$0"', write_token(tmp_path, line), *words])
+        site.must("quorate node wait --count 2")
+    finally:
+        site.close()
+
+
+def write_token(folder, line):
+    (folder / "token").write_text(token_of(line) + "\n")
+    return folder / "token"

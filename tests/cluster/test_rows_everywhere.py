@@ -72,7 +72,7 @@ def test_no_version_is_given_out_twice_while_the_leader_is_killed(make_cluster):
                 unknown.append(node.name)
                 continue
             if response.status_code == 200:
-                won.append(int(response.headers["ETag"].strip('"')))
+                won.append(response.json()["version"])
             elif response.status_code != 412 and response.json().get("outcome") != "not_applied":
                 unknown.append(response.text)
 

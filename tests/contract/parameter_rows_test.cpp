@@ -154,9 +154,11 @@ TEST_CASE("sqlite: RETURNING gives the rows of all runs, one after the other") {
 TEST_CASE("sqlite: the functions of a transaction go on from row to row") {
   TestEngine engine("sqlite");
   engine.apply({kCreateForRows});
-  engine.apply({transaction({with_rows(
-      "INSERT INTO t (v, u) VALUES (coalesce(last_insert_rowid(), 'none') || '!', random())",
-      {{}, {}, {}})})});
+  engine.apply({transaction(
+      {with_rows("INSERT INTO t (v, u) VALUES ('0!', random())", {{}}),
+       with_rows(
+           "INSERT INTO t (v, u) VALUES (coalesce(last_insert_rowid(), 'none') || '!', random())",
+           {{}, {}})})});
   CHECK(engine.rows("SELECT v FROM t ORDER BY id") ==
         std::vector<Row>{{text("0!")}, {text("1!")}, {text("2!")}});
   CHECK(engine.value("SELECT count(DISTINCT u) FROM t") == integer(3));

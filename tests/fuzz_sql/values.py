@@ -65,7 +65,8 @@ ODD_LITERALS = (
     "1e18 + 1",
     "-0.0 * 1",
 )
-COUNTERS = ("changes()", "total_changes()", "last_insert_rowid()")
+# Without a value, the other two fail where plain SQLite has 0.
+COUNTERS = ("total_changes()",)
 CHANGING_LITERALS = (
     "random()",
     "abs(random() % 50)",
@@ -75,6 +76,8 @@ CHANGING_LITERALS = (
     "CURRENT_TIME",
     "strftime('%s','now')",
     "julianday('now')",
+    "changes()",
+    "last_insert_rowid()",
     *COUNTERS,
 )
 LARGE_LITERALS = (

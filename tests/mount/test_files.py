@@ -8,7 +8,7 @@ import subprocess
 from typing import Any
 
 import pytest
-from mounts import BINARY, PATIENCE_S, SqliteError, check_equal, quorate, rows, urls_of, wait_until, write
+from mounts import BINARY, PATIENCE_S, Cluster, SqliteError, check_equal, quorate, rows, urls_of, wait_until, write
 
 ROWS = "WITH n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < {}) "
 AS_NOBODY = ["setpriv", "--reuid", "nobody", "--regid", "nogroup", "--clear-groups"]
@@ -200,8 +200,12 @@ def test_other_users_are_admitted_only_by_name(name, mount, connect):
 
 
 @pytest.mark.usefixtures("open_to_all")
-def test_a_user_mounts_without_root(cluster, name, tmp_path):
+def test_a_user_mounts_without_root(tmp_path, ending):
     """A machine without udev keeps /dev/fuse for root, so the test has the usual device in a namespace of its own."""
+    (tmp_path / "nodes").mkdir()
+    cluster, name = Cluster(tmp_path / "nodes", 1, ["--insecure"]), "app.db"
+    ending.append(cluster)
+    quorate(cluster.start(), "db", "create", name)
     home = tmp_path / "home"
     home.mkdir()
     shutil.chown(home, "nobody")

@@ -100,9 +100,14 @@ def logs(containers):
     return "".join(container.log() for container in containers.values())
 
 
-def printed_token(containers):
-    """A new cluster prints its admin's token once, on the node that made it."""
-    token = r"^new cluster: .*\n(quorate_\S+)$"
-    found = wait_until(lambda: re.search(token, logs(containers), re.MULTILINE), PATIENCE_S)
-    assert found, logs(containers)
-    return found[1]
+def first_token(containers):
+    """A new cluster saves its admin's token on the node that made it, and names the file."""
+    def read():
+        for container in containers.values():
+            if found := re.search(r"token is in (\S+)$", container.log(), re.MULTILINE):
+                return container.run("cat", found[1])
+        return None
+
+    token = wait_until(read, PATIENCE_S)
+    assert token and token.strip() not in logs(containers), logs(containers)
+    return token.strip()

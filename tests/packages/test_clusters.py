@@ -5,7 +5,7 @@ import json
 import pytest
 
 from containers import image
-from deployments import PATIENCE_S, cluster_secret, follow_docker, printed_token, stop
+from deployments import PATIENCE_S, cluster_secret, first_token, follow_docker, stop
 from descriptions import compose, kubernetes
 
 from tests.harness.waiting import wait_until
@@ -44,9 +44,9 @@ def test_docker_compose(start, tmp_path, name):
     described = compose(name, tmp_path)
     containers = start({"certificates": described.pop("certificates"), **described})
     data_nodes = {service: each for service, each in described.items() if service != "witness"}
-    check_survival(data_nodes, printed_token(described), ",".join(f"http://{each}:8080" for each in data_nodes))
+    check_survival(data_nodes, first_token(described), ",".join(f"http://{each}:8080" for each in data_nodes))
     shown = follow_docker("operating/deployments.md", "docker compose", tmp_path, logs="cat n?.log")
-    assert printed_token(described) in shown
+    assert "admin-token.key" in shown
     keys = [path.name for path in (tmp_path / "volumes/n1/certs").iterdir()]
     assert sorted(keys) == ["ca.crt", "node.crt", "node.key"]
     stop(containers)

@@ -10,7 +10,7 @@ import signal
 import pytest
 
 from containers import ROOT, run
-from deployments import PATIENCE_S, cluster_secret, create_login, follow_docker, follow_kubectl, printed_token, stop
+from deployments import PATIENCE_S, cluster_secret, create_login, first_token, follow_docker, follow_kubectl, stop
 from descriptions import compose, kubernetes, mount_pods
 
 from tests.harness.waiting import wait_until
@@ -50,7 +50,7 @@ def test_docker_compose(start, tmp_path):
     nodes = compose("compose.yaml", tmp_path)
     applications = list(compose("compose-mount.yaml", tmp_path).values())
     start({"certificates": nodes.pop("certificates"), **nodes}, later=applications)
-    (tmp_path / "app-token").write_text(create_login(GUIDE, nodes["n1"], QUORATE_TOKEN=printed_token(nodes)))
+    (tmp_path / "app-token").write_text(create_login(GUIDE, nodes["n1"], QUORATE_TOKEN=first_token(nodes)))
     token = follow_docker(GUIDE, "docker compose", tmp_path, logs="printenv APP_TOKEN").strip()
     for application in applications:
         assert application.environment["QUORATE_TOKEN"].startswith("${APP_TOKEN:")

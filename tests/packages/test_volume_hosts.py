@@ -3,7 +3,7 @@
 import yaml
 
 from containers import ROOT
-from deployments import PATIENCE_S, cluster_secret, create_login, follow_docker, follow_kubectl, printed_token, stop
+from deployments import PATIENCE_S, cluster_secret, create_login, first_token, follow_docker, follow_kubectl, stop
 from descriptions import compose, kubernetes, pod_container, pod_volumes
 
 from tests.harness.waiting import wait_until
@@ -39,7 +39,7 @@ def test_docker_compose(start, installed, tmp_path):
     described = compose("compose-volume.yaml", tmp_path, {"/opt/quorate": installed.parents[1]})
     hosts = [without_fuse_tools(host, tmp_path) for host in described.values()]
     start({"certificates": nodes.pop("certificates"), **nodes}, later=hosts)
-    (tmp_path / "uploads-token").write_text(create_login(LOGIN_GUIDE, nodes["n1"], QUORATE_TOKEN=printed_token(nodes)))
+    (tmp_path / "uploads-token").write_text(create_login(LOGIN_GUIDE, nodes["n1"], QUORATE_TOKEN=first_token(nodes)))
     token = follow_docker(GUIDE, "docker compose", tmp_path, logs="printenv UPLOADS_TOKEN").strip()
     for host in hosts:
         assert host.environment["QUORATE_TOKEN"].startswith("${UPLOADS_TOKEN:")

@@ -22,7 +22,7 @@ def check_settings(server, settings):
     statuses = [server.request("POST", "/v1/transactions", json=transaction(*["SELECT 1"] * count)).status_code
                 for count in (50, 51)]
     assert statuses == [200, 413]
-    assert len(server.rows(MANY_ROWS)) == 700
+    assert "more than 700 rows" in server.request("POST", "/v1/query", json={"sql": MANY_ROWS}).text
     for origin, is_allowed in (("https://b.example", True), ("https://c.example", False)):
         headers = server.request("GET", "/v1/tables", {"Origin": origin}).headers
         assert ("Access-Control-Allow-Origin" in headers) == is_allowed

@@ -42,7 +42,7 @@ def on(client, table):
 def test_a_row_changes_only_if_it_is_as_it_was_read(client):
     authors = on(client, "author")
     ada = authors("insert", {"name": "Ada"})
-    assert (ada["row"], ada["etag"]) == ({"id": 1, "name": "Ada", "photo": None, "version": 1}, '"1"')
+    assert (ada["row"], ada["etag"][:3]) == ({"id": 1, "name": "Ada", "photo": None, "version": 1}, '"1-')
     assert ada["log_index"] > 0 and authors("get", 1)["row"] == ada["row"]
     assert authors("patch", 1, {"photo": "bytes 00ff"}, if_match=ada["etag"])["row"]["photo"] == "bytes 00ff"
     for call in (["patch", 1, {"name": "Eve"}], ["replace", 1, {"name": "Eve"}], ["delete", 1]):

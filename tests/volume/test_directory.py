@@ -1,5 +1,6 @@
 """What applications expect of a directory, on its owner and on the next host."""
 
+import contextlib
 import os
 import shutil
 import subprocess
@@ -7,11 +8,18 @@ import tempfile
 
 import pytest
 from unsent import interpreter
-from volumes import BINARY, PATIENCE_S, SHORT_LEASE_MS, urls_of
+from volumes import BINARY, PATIENCE_S, SHORT_LEASE_MS, Cluster, urls_of
 
 AS_NOBODY = ["setpriv", "--reuid", "nobody", "--regid", "nogroup", "--clear-groups"]
 FEW_DESCRIPTORS = ["prlimit", "--nofile=1024"]
 needs_root = pytest.mark.skipif(os.getuid() != 0, reason="it takes root to become another user or make a namespace")
+
+
+@pytest.fixture(scope="module")
+def shared_cluster(tmp_path_factory):
+    """Other users than root need no login."""
+    with contextlib.closing(Cluster(tmp_path_factory.mktemp("cluster"), flags=["--insecure"])) as started:
+        yield started.start()
 
 
 def test_names_links_and_attributes_reach_the_next_host(host, take_over):

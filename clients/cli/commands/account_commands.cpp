@@ -14,6 +14,7 @@
 
 #include "clients/cli/terminal/text_table.hpp"
 #include "clients/cpp/client_command.hpp"
+#include "clients/cpp/database_choice.hpp"
 #include "clients/cpp/duration_option.hpp"
 #include "common/secrets/secrets.hpp"
 #include "core/cluster/database_info.hpp"
@@ -104,15 +105,6 @@ bool names_table(const JsonTree& tables, const std::string& table) {
   return false;
 }
 
-// --role replaces the exceptions too, which may open a table that was closed.
-void warn_of_lifted(const JsonTree& former, const JsonTree& tables) {
-  for (const auto& [name, access] : former.items()) {
-    if (names_table(tables, name)) continue;
-    std::cerr << "quorate: " << on_one_line(name) << "=" << access.get<std::string>()
-              << " no longer holds: --role replaces all permissions\n";
-  }
-}
-
 int set_password(AccountFlags& flags) {
   const Result<std::string> password = read_password(flags.name + " (new)");
   if (!password) return report_failure(password.error().message);
@@ -127,18 +119,22 @@ Result<JsonTree> tables_after(const AccountFlags& flags, const JsonTree& kept) {
   for (const std::string& table : flags.tables) {
     const std::size_t equals = table.rfind('=');
     if (equals == std::string::npos)
-      return fail(ErrorCode::malformed_request, "--table needs NAME=none, read or write.");
+      return fail(ErrorCode::malformed_request, "--table needs NAME=none, read, write or role.");
     tables[table.substr(0, equals)] = table.substr(equals + 1);
   }
   for (const auto& [name, access] : kept.items()) {
-    if (!names_table(tables, name)) tables[name] = access;
+    const bool is_revoked = flags.role == "none" && access != "none";
+    if (!names_table(tables, name) && !is_revoked) tables[name] = access;
   }
-  return tables;
+  JsonTree exceptions = JsonTree::object();
+  for (const auto& [name, access] : tables.items()) {
+    if (access != "role") exceptions[name] = access;
+  }
+  return exceptions;
 }
 
 // Sends the user with these permissions in `main`, and with the limits and password of the command.
-Result<JsonTree> send_user(AccountFlags& flags, JsonTree body, const Result<JsonTree>& former) {
-  body["limits"] = former ? (*former)["limits"] : JsonTree::object();
+Result<JsonTree> send_user(AccountFlags& flags, JsonTree body) {
   for (const auto& [name, limit] : flags.limits) body["limits"][name] = limit;
   if (flags.has_password) {
     const Result<std::string> password = read_password(flags.name);
@@ -154,13 +150,12 @@ int set_grant(AccountFlags& flags, const JsonTree& grant, const Result<JsonTree>
   if (!former) {
     JsonTree body{{"role", "none"}};
     body["databases"][database] = grant;
-    return finish(send_user(flags, std::move(body), former), print_user);
+    return finish(send_user(flags, std::move(body)), print_user);
   }
   const int status = finish(flags.server.send("PUT", path_of_grant(flags), grant),
                             [&](const JsonTree& set) { print_grant(flags.name, database, set); });
   if (status != EXIT_SUCCESS || (flags.limits.empty() && !flags.has_password)) return status;
-  const JsonTree kept{{"role", (*former)["role"]}, {"tables", (*former)["tables"]}};
-  return finish(send_user(flags, kept, former), [](const JsonTree&) {});
+  return finish(send_user(flags, JsonTree::object()), [](const JsonTree&) {});
 }
 
 int set_user(AccountFlags& flags) {
@@ -180,12 +175,12 @@ int set_user(AccountFlags& flags) {
   const std::string database = further_database(flags);
   JsonTree before = former ? permissions_in(*former, database) : JsonTree();
   if (before.is_null()) before = {{"role", "none"}, {"tables", JsonTree::object()}};
-  const Result<JsonTree> tables =
-      tables_after(flags, keeps_rights ? before["tables"] : JsonTree::object());
+  const Result<JsonTree> tables = tables_after(flags, before["tables"]);
   if (!tables) return report_failure(tables.error().message);
-  JsonTree after{{"role", keeps_rights ? before.value("role", "") : flags.role}};
-  after["tables"] = *tables;
-  const int status = database.empty() ? finish(send_user(flags, after, former), print_user)
+  JsonTree after = JsonTree::object();
+  if (!keeps_rights) after["role"] = flags.role;
+  if (!flags.tables.empty()) after["tables"] = *tables;
+  const int status = database.empty() ? finish(send_user(flags, after), print_user)
                                       : set_grant(flags, after, former);
   if (status != EXIT_SUCCESS) return status;
   if (database.empty() && flags.role == "admin" && !flags.server.options.database.empty()) {
@@ -193,8 +188,7 @@ int set_user(AccountFlags& flags) {
               << " is now an admin of the cluster, who can change users and delete any database. "
                  "For main alone, use --role database_admin\n";
   }
-  warn_of_lifted(before["tables"], *tables);
-  warn_of_names(flags, *tables);
+  if (!flags.tables.empty()) warn_of_names(flags, *tables);
   return status;
 }
 
@@ -266,13 +260,28 @@ int remove_user(AccountFlags& flags) {
                           flags.name + " --role none");
   }
   if (!flags.is_database_explicit) {
-    return report_failure("The environment names the database " + database + ". Give --database " +
-                          database + " to take away the permissions there, or name no database " +
+    return report_failure("The environment or the URL names the database " + database +
+                          ". Give --database " + database +
+                          " to take away the permissions there, or name no database " +
                           "to remove the user.");
   }
   return finish(flags.server.send("DELETE", path_of_grant(flags)), [&](const JsonTree&) {
     std::cout << "removed " << flags.name << " from " << database << "\n";
   });
+}
+
+// A role that is meant for one database must not become one in `main`, and so in the cluster.
+int run_in_database(AccountFlags& flags, const std::function<int(AccountFlags&)>& run) {
+  if (auto taken = take_database_from_urls(flags.server.options); !taken)
+    return report_failure(taken.error().message);
+  if (!flags.server.options.database.empty()) return run(flags);
+  // It finds a node that responds.
+  if (auto seen = flags.server.send("GET", "/v1/cluster"); !seen)
+    return report_failure(seen.error().message);
+  const Result<std::string> choice = flags.server.choice_in_url();
+  if (!choice) return report_failure(choice.error().message);
+  if (choice->empty()) return run(flags);
+  return report_failure("The URL leads to another database than main. Name it with --database.");
 }
 
 // `database_help` is that of --database. Empty: the command has no such option.
@@ -282,7 +291,10 @@ CLI::App& add_account_command(CLI::App& parent, const std::string& name,
                               const std::string& database_help = "") {
   const auto add = database_help.empty() ? add_client_command : add_data_command;
   CLI::App& command = add(
-      parent, name, description, chosen, [run = std::move(run), flags] { return run(*flags); },
+      parent, name, description, chosen,
+      [run = std::move(run), flags] {
+        return flags->has_database ? run_in_database(*flags, run) : run(*flags);
+      },
       flags);
   if (!database_help.empty()) command.get_option("--database")->description(database_help);
   return command;
@@ -304,13 +316,13 @@ void add_account_commands(CLI::App& app, std::function<int()>& chosen) {
   set.add_option("name", set_flags->name, "The user's name.")->type_name("NAME")->required();
   set.add_option("--role", set_flags->role,
                  "What they may do with all tables: none, read or write; a database_admin may do "
-                 "everything in the database, and an admin of main in the whole cluster. It "
-                 "replaces all their permissions in the database, also those of an "
-                 "earlier --table. "
+                 "everything in the database, and an admin of main in the whole cluster. "
+                 "Exceptions for tables stay, but none also ends those that allow something. "
                  "Required for a new user.")
       ->type_name("ROLE");
   set.add_option("--table", set_flags->tables,
-                 "A different permission for one table: none, read or write. May be repeated.")
+                 "A different permission for one table: none, read or write, or role to remove the "
+                 "exception. May be repeated.")
       ->type_name("NAME=PERMISSION")
       ->allow_extra_args(false);
   set.add_flag(

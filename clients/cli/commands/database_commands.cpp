@@ -120,8 +120,7 @@ int run_db_list(DatabaseFlags& flags) {
     return EXIT_SUCCESS;
   }
   ShellOutput output;
-  ResultPrinter printer(output,
-                        {.format = *parse_print_format(flags.format)},
+  ResultPrinter printer(output, {.format = *parse_print_format(flags.format)},
                         JsonTree::array({"name", "id", "bytes", "max_bytes", "created_at"}));
   for (const ListedDatabase& each : *databases) {
     const JsonTree limit = each.max_bytes ? JsonTree(*each.max_bytes) : JsonTree();

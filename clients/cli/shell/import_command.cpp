@@ -32,10 +32,7 @@ Result<ImportRequest> parse_import(const std::vector<std::string>& arguments,
                                    const ShellSession& session) {
   const auto usage = fail(ErrorCode::malformed_request,
                           "Usage: .import [OPTIONS] FILE TABLE. See .import --help.");
-  ImportRequest request{.file = {},
-                        .table = {},
-                        .encoding = session.encoding,
-                        .options = {}};
+  ImportRequest request{.file = {}, .table = {}, .encoding = session.encoding, .options = {}};
   request.options.is_for_shell = true;
   // As in the sqlite3 shell, .separator is also that of imports, if a CSV file can have it.
   const std::string separator = session.print.column_separator.value_or("");
@@ -64,8 +61,6 @@ Result<ImportRequest> parse_import(const std::vector<std::string>& arguments,
     }
   }
   if (names.size() != 2) return usage;
-  // These options ask for a conversion.
-  if (request.options.decimal_mark || request.options.blobs) request.options.keeps_text = false;
   request.file = names[0];
   request.table = names[1];
   return request;
@@ -81,6 +76,7 @@ bool run_import(const SqlShell& shell, const std::vector<std::string>& arguments
   }
   const Result<ImportRequest> request = parse_import(arguments, session);
   if (!request) return shell.report(fail(request));
+  session.counters = {};
   const Result<Imported> done = import_csv(session, *request);
   if (!done) return report_in_file(request->file, fail(done));
   for (const std::string& note : done->notes) std::cerr << "note: " << on_one_line(note) << "\n";

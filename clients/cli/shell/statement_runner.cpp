@@ -20,7 +20,19 @@ bool is_one_of(const std::string& word, std::initializer_list<std::string_view> 
 
 }  // namespace
 
-Result<void> StatementRunner::run(const std::string& text, const SqlScan& scan, std::size_t& line) {
+std::string StatementRunner::with_counters(const std::string& text, const SqlScan& scan) {
+  if (session_.dialect != SqlDialect::sqlite) return text;
+  if (!transaction_) return session_.counters.fill_in(text).value_or(text);
+  SessionCounters& counters = transaction_->counters;
+  std::string filled = counters.fill_in(text).value_or(text);
+  if (inserts_rows(scan.verb)) counters.last_insert_id.reset();
+  if (changes_rows(scan.verb)) counters.changes.reset();
+  return filled;
+}
+
+Result<void> StatementRunner::run(const std::string& typed, const SqlScan& scan,
+                                  std::size_t& line) {
+  const std::string text = with_counters(typed, scan);
   const std::string sql = text.substr(scan.begin);
   began_ = std::chrono::steady_clock::now();
   const std::string first = scan.words.empty() ? "" : scan.words.front();
@@ -29,7 +41,9 @@ Result<void> StatementRunner::run(const std::string& text, const SqlScan& scan, 
   if (is_one_of(first, {"BEGIN", "START"})) {
     // The server tells a dump by these words.
     const bool is_spelled_out = scan.words == std::vector<std::string>{"BEGIN", "TRANSACTION"};
-    transaction_ = {.script = is_spelled_out ? "BEGIN TRANSACTION;" : "", .first_line = line};
+    transaction_ = {.script = is_spelled_out ? "BEGIN TRANSACTION;" : "",
+                    .first_line = line,
+                    .counters = session_.counters};
     return {};
   }
   if (is_one_of(first, {"COMMIT", "END", "ROLLBACK"}))
@@ -61,8 +75,7 @@ Result<void> StatementRunner::write(const std::string& sql, const SqlScan& scan)
     began_ = std::chrono::steady_clock::now();
   }
   const JsonTree body = {{"statements", {{{"sql", sql}, {"allow_no_rows", true}}}}};
-  return show(session_.server.send_once("/v1/transactions", body),
-              is_one_of(scan.verb, {"INSERT", "REPLACE", "UPDATE", "DELETE"}));
+  return show(session_.server.send_once("/v1/transactions", body), scan.verb);
 }
 
 Result<void> StatementRunner::add_to_script(const std::string& text, const SqlScan& scan,
@@ -74,11 +87,15 @@ Result<void> StatementRunner::add_to_script(const std::string& text, const SqlSc
   transaction_->script += text;
   if (!is_commit(scan)) return {};
   const Transaction ended = *std::exchange(transaction_, std::nullopt);
+  // Its results tell the last id, but not which statement has changed how many rows.
+  session_.counters.changes = ended.counters.changes;
   Result<JsonTree> answer = JsonTree{{"results", JsonTree::array()}};
   if (!is_long_dump(ended.script, session_.dialect)) {
     answer = session_.server.send_script("/v1/scripts", ended.script);
   } else if (auto loaded = load_dump(session_.server, ended.script); !loaded) {
     answer = fail(loaded);
+  } else {
+    session_.counters = ended.counters;
   }
   // The server counts the lines from BEGIN.
   if (const auto failed = answer ? std::nullopt : take_line(answer.error()))
@@ -133,18 +150,20 @@ Result<void> StatementRunner::run_in_transaction(const std::string& sql, const S
     return {};
   }
   transaction_->state = (*answer)["state"];
-  return show(answer);
+  return show(answer, scan.verb);
 }
 
 // Shows what each statement has returned.
-Result<void> StatementRunner::show(const Result<JsonTree>& answer, bool changes_rows) {
+Result<void> StatementRunner::show(const Result<JsonTree>& answer, const std::string& verb) {
   if (!answer) return fail(answer);
   const bool tells_changes = is_interactive_ || terminal_width() != 0;
   for (const JsonTree& result : (*answer)["results"]) {
+    session_.counters.note(verb, result.value("last_insert_id", std::int64_t{0}),
+                           result.value("rows_affected", std::int64_t{0}));
     if (result.contains("columns")) {
       if (auto printed = print_result(session_, result, is_interactive_); !printed) return printed;
     } else if (const auto rows = result.value("rows_affected", std::size_t{0});
-               tells_changes && (rows != 0 || changes_rows)) {
+               tells_changes && (rows != 0 || changes_rows(verb))) {
       std::cout << rows_text(rows) << " changed";
       if (answer->contains("index")) std::cout << ", index " << (*answer)["index"];
       std::cout << "\n";

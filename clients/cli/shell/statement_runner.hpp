@@ -17,9 +17,9 @@ class StatementRunner {
   StatementRunner(ShellSession& session, bool is_interactive)
       : session_(session), is_interactive_(is_interactive) {}
 
-  // `text` is the statement, with the comments before it. `line` is the one on which it ends; an
+  // `typed` is the statement, with the comments before it. `line` is the one on which it ends; an
   // error may change it to an earlier line of the transaction.
-  Result<void> run(const std::string& text, const SqlScan& scan, std::size_t& line);
+  Result<void> run(const std::string& typed, const SqlScan& scan, std::size_t& line);
 
   bool is_in_transaction() const { return transaction_.has_value(); }
   // Error: a transaction is open. It is dropped.
@@ -30,8 +30,9 @@ class StatementRunner {
   Result<void> write(const std::string& sql, const SqlScan& scan);
   Result<void> run_in_transaction(const std::string& sql, const SqlScan& scan);
   Result<void> add_to_script(const std::string& text, const SqlScan& scan, std::size_t& line);
-  // `changes_rows` if it tells the number of rows even if there are none.
-  Result<void> show(const Result<JsonTree>& answer, bool changes_rows = false);
+  std::string with_counters(const std::string& text, const SqlScan& scan);
+  // `verb` is that of the only statement, or empty.
+  Result<void> show(const Result<JsonTree>& answer, const std::string& verb = {});
   void show_time() const;
 
   ShellSession& session_;
@@ -43,6 +44,8 @@ class StatementRunner {
     JsonTree state = {};
     std::string script = {};
     std::size_t first_line = 0;
+    // Those of the session, until a statement of the transaction sets them.
+    SessionCounters counters = {};
   };
   std::optional<Transaction> transaction_;
   std::chrono::steady_clock::time_point began_;

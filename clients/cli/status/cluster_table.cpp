@@ -220,8 +220,8 @@ int show_status(Flags& flags) {
     else
       std::cout << draw_cluster(*cluster, terminal_width()) << std::flush;
     // Only a leader knows them.
-    const bool do_volumes_pass = cluster && verdict_of(*cluster, "can_commit").value("ok", false) &&
-                                 show_clients(flags);
+    const bool do_volumes_pass =
+        cluster && verdict_of(*cluster, "can_commit").value("ok", false) && show_clients(flags);
     if (!flags.watches) {
       const bool is_healthy =
           is_whole && do_volumes_pass &&

@@ -81,16 +81,21 @@ class Calls:
             self._index = max(self._index, index)
 
     def send(self, call: Call, deadline: Deadline | None = None, *, key: str | None = None,
-             retries: Retries | None = None) -> Reply:
+             retries: Retries | None = None, is_key_new: bool = False) -> Reply:
         """Returns the first successful response. All attempts have the same `key`."""
         headers = {**self.headers, **call.headers, **({} if key is None else {"Idempotency-Key": key})}
 
         def attempt(node: Node, own: Deadline) -> Reply:
             path, body = call.request(server_timeout_ms(own))
-            with node.post(self.prefix + path, headers, body, own, change=call.change) as response:
-                parsed = response.json(call.parse)
-                index = parsed.get("index") if call.has_index_in_body else response.header("Quorate-Index")
-                return Reply(parsed, int(index or 0), response.header("ETag"))
+            try:
+                with node.post(self.prefix + path, headers, body, own, change=call.change) as response:
+                    parsed = response.json(call.parse)
+                    index = parsed.get("index") if call.has_index_in_body else response.header("Quorate-Index")
+                    return Reply(parsed, int(index or 0), response.header("ETag"))
+            except Error as error:
+                if is_key_new:
+                    error.rule_out_other_attempts()
+                raise
 
         reply = (retries or self.retries).run(attempt, deadline or self.deadline())
         self.remember(reply.log_index)
@@ -104,7 +109,7 @@ class Calls:
     def _write_with_new_key(self, call: Call, deadline: Deadline) -> Reply:
         key = new_key()
         try:
-            return self._write(call, key, deadline)
+            return self._write(call, key, deadline, is_key_new=True)
         except Error as error:
             if error.outcome != "unknown" or is_repeated(error):
                 raise
@@ -119,9 +124,9 @@ class Calls:
                 return self._write(call, key, deadline)
         raise refusal
 
-    def _write(self, call: Call, key: str, deadline: Deadline) -> Reply:
+    def _write(self, call: Call, key: str, deadline: Deadline, *, is_key_new: bool = False) -> Reply:
         try:
-            return self.send(call, deadline, key=key)
+            return self.send(call, deadline, key=key, is_key_new=is_key_new)
         except Error as error:
             error.key = key
             raise

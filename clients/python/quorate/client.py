@@ -71,7 +71,7 @@ class Client:
 
     def query(self, sql: str, params: Params = None) -> Rows:
         """The rows of a SELECT, at most 100,000. `stream` has no limit."""
-        return _whole_rows(self._calls.send(post_of("/v1/query", self._reading(sql, params))).body, "Use stream().")
+        return _rows_in(self._calls.send(post_of("/v1/query", self._reading(sql, params))).body)
 
     def stream(self, sql: str, params: Params = None) -> Iterator[Row]:
         """The rows of a SELECT of any size, as they arrive. Raises an Error if the result is cut off."""
@@ -170,7 +170,7 @@ class Client:
             if text == last:
                 return None
             last = text
-            return _whole_rows({**event, "rows": [map(from_column, row) for row in event["rows"]]}, "Add a LIMIT.")
+            return _rows_in({**event, "rows": [map(from_column, row) for row in event["rows"]]})
 
         def request(deadline: Deadline) -> tuple[str, bytes]:
             return self._calls.prefix + "/v1/live", _to_body(self._reading(sql, params), deadline)
@@ -280,7 +280,5 @@ def _to_body(request: Mapping[str, Any], deadline: Deadline) -> bytes:
     return to_json({**request, "timeout_ms": server_timeout_ms(deadline)})
 
 
-def _whole_rows(answer: Mapping[str, Any], advice: str) -> Rows:
-    if answer["truncated"]:
-        raise Error("result_too_large", f"The result has more than 100,000 rows. {advice}")
+def _rows_in(answer: Mapping[str, Any]) -> Rows:
     return Rows(answer["columns"], answer["rows"], answer["index"])

@@ -6,6 +6,7 @@ from typing import Any
 
 
 UNTRUSTED = "untrusted_certificate"
+EARLIER_ATTEMPT = " If there was an earlier attempt, it may have been applied."
 MOST_SHOWN = 200  # characters of a response that is not Quorate's
 
 
@@ -50,6 +51,12 @@ class Error(Exception):
         self.key: str | None = None
         self.state: str | None = None
         self.retry_after_s = 0
+
+    def rule_out_other_attempts(self) -> None:
+        """For a key that only this client has, and whose attempts it keeps track of."""
+        if self.reason == "attempt_refused":
+            self.outcome, self.reason, self.detail = "not_applied", None, self.detail.replace(EARLIER_ATTEMPT, "")
+            self.args = (self.code, self.detail)
 
     def __str__(self) -> str:
         text = f"{self.code}: {self.detail}"

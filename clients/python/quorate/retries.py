@@ -24,6 +24,8 @@ T = TypeVar("T")
 PAUSE_STEP_S = 0.1
 LONGEST_PAUSE_S = 1.0
 OVERLOADED = 429
+# An attempt that the deadline cuts short would leave the outcome unknown.
+LAST_ATTEMPT_S = 0.5
 
 
 class Retries:
@@ -37,6 +39,7 @@ class Retries:
     def run(self, attempt: Callable[[Node, Deadline], T], deadline: Deadline) -> T:
         """The result of the first attempt that succeeds. The outcome of an error covers all attempts."""
         may_be_applied = False
+        refusal: Error | None = None
         for count, node in enumerate(self.nodes_in_turn(), 1):
             try:
                 timeout_s = min(self._attempt_timeout_s, deadline.remaining_s())
@@ -46,11 +49,17 @@ class Retries:
                 return result
             except Error as error:
                 may_be_applied = may_be_applied or error.outcome == "unknown"
+                refusal = error if error.status is not None else refusal
+                is_certain = refusal is not None and not may_be_applied
                 pause_s = self.pause_s(error, count)
+                is_late = pause_s + (LAST_ATTEMPT_S if is_certain else 0) >= deadline.remaining_s()
                 is_hopeless = error.code == UNTRUSTED and count >= len(self.members.nodes)
-                if is_hopeless or not is_repeated(error) or pause_s >= deadline.remaining_s():
+                if is_hopeless or not is_repeated(error) or is_late:
                     if may_be_applied and error.outcome == "not_applied":
                         error.outcome = "unknown"
+                    # A refusal says more than a node that cannot be reached.
+                    if refusal is not None and refusal is not error and is_certain and is_late:
+                        raise refusal from error
                     raise
             time.sleep(pause_s)
         raise AssertionError

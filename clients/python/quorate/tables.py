@@ -29,10 +29,7 @@ DELETE = Method("DELETE", 204)
 
 @dataclasses.dataclass(frozen=True)
 class StoredRow:
-    """A row as it is stored. Pass `etag` as `if_match` to change it only if nobody else has.
-
-    `etag` is None if the column `version` holds something other than an integer.
-    """
+    """A row as it is stored. Pass `etag` as `if_match` to change it only if nobody else has."""
 
     row: Row
     etag: str | None

@@ -134,7 +134,7 @@ class Transaction:
 
     def _send(self, call: Call, deadline: Deadline | None = None) -> Reply:
         # With a key, the state carries enough statements to continue on another node.
-        reply = self._calls.send(call, deadline, key=new_key(), retries=self._retries)
+        reply = self._calls.send(call, deadline, key=new_key(), retries=self._retries, is_key_new=True)
         # It stays with this node, whichever other calls move to: PostgreSQL's transactions cannot follow.
         self._retries = self._retries or copy.copy(self._calls.retries)
         return reply

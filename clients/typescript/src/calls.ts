@@ -1,4 +1,4 @@
-import { QuorateError } from './errors.js';
+import { QuorateError, withoutOtherAttempts } from './errors.js';
 import { post, type Reply, type Request } from './http.js';
 import { Deadline, isRepeated, type Retries } from './retries.js';
 import type { Pulse } from './silence.js';
@@ -42,6 +42,8 @@ export interface Sending {
   deadline?: Deadline;
   /** The Idempotency-Key of all attempts. */
   key?: string;
+  /** No other call has had that key. */
+  isKeyNew?: boolean;
   retries?: Retries;
 }
 
@@ -101,7 +103,9 @@ export class Calls {
     const { deadline = this.deadline(), key, retries = this.settings.retries } = sending;
     const more: Record<string, string> = key === undefined ? {} : { 'Idempotency-Key': key };
     const reply = await retries.run(deadline, (node, timeoutMs) =>
-      post<T>(this.request(call, node, timeoutMs, more), call.parse));
+      post<T>(this.request(call, node, timeoutMs, more), call.parse).catch((error) => {
+        throw sending.isKeyNew ? withoutOtherAttempts(error) : error;
+      }));
     const index = call.indexOf ? (call.indexOf(reply.body) ?? 0) : reply.index;
     this.remember(index);
     return { ...reply, index };
@@ -116,7 +120,7 @@ export class Calls {
   async #writeWithNewKey<T>(call: Call<T>, deadline: Deadline): Promise<Reply<T>> {
     const key = newKey();
     try {
-      return await this.#write(call, key, deadline);
+      return await this.#write(call, key, deadline, true);
     } catch (error) {
       if (!(error instanceof QuorateError) || error.outcome !== 'unknown' || isRepeated(error)) throw error;
       // The last attempt was refused, but an earlier one may still be under way, such as in a node that hangs. Once
@@ -127,9 +131,9 @@ export class Calls {
     }
   }
 
-  async #write<T>(call: Call<T>, key: string, deadline: Deadline): Promise<Reply<T>> {
+  async #write<T>(call: Call<T>, key: string, deadline: Deadline, isKeyNew = false): Promise<Reply<T>> {
     try {
-      return await this.send(call, { deadline, key });
+      return await this.send(call, { deadline, key, isKeyNew });
     } catch (error) {
       throw error instanceof QuorateError ? error.with({ key }) : error;
     }

@@ -81,8 +81,8 @@ export class Client {
 
   /** The rows of a SELECT, at most 100,000. `stream` has no limit. */
   async query<T = Row>(sql: string, params?: Params): Promise<Rows<T>> {
-    const { body } = await this.#calls.send(postOf('/v1/query', this.#reading(sql, params)));
-    return wholeRows(body, 'Use stream().');
+    const { body } = await this.#calls.send(postOf<any>('/v1/query', this.#reading(sql, params)));
+    return toRows(body, body.index);
   }
 
   /** The rows of a SELECT of any size, as they arrive. Throws a QuorateError if the result is cut off. */
@@ -189,7 +189,7 @@ export class Client {
         const text = JSON.stringify([columns, rows]);
         if (text === last) return undefined;
         last = text;
-        return wholeRows<T>({ ...event, rows: rows.map((row) => row.map(fromObject)) }, 'Add a LIMIT.');
+        return toRows<T>({ ...event, rows: rows.map((row) => row.map(fromObject)) }, index);
       },
     });
   }
@@ -277,12 +277,4 @@ export class Client {
   #reading(sql: string, params?: Params): object {
     return { sql, params, ...this.#calls.readOptions() };
   }
-}
-
-function wholeRows<T>(answer: any, advice: string): Rows<T> {
-  if (answer.truncated) {
-    const detail = `The result has more than 100,000 rows. ${advice}`;
-    throw new QuorateError({ code: 'result_too_large', detail, outcome: 'not_applied', retryable: false });
-  }
-  return toRows(answer, answer.index);
 }

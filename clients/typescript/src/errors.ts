@@ -1,6 +1,7 @@
 import type { UndoConflict } from './history.js';
 
 export const UNTRUSTED = 'untrusted_certificate';
+const EARLIER_ATTEMPT = ' If there was an earlier attempt, it may have been applied.';
 
 /** Why a call has failed. */
 export interface Problem {
@@ -61,4 +62,10 @@ export class QuorateError extends Error {
   with(more: Partial<Problem>): QuorateError {
     return new QuorateError({ ...this.#problem, ...more }, this.cause);
   }
+}
+
+/** For a key that only this client has, and whose attempts it keeps track of. */
+export function withoutOtherAttempts(error: unknown): unknown {
+  if (!(error instanceof QuorateError) || error.reason !== 'attempt_refused') return error;
+  return error.with({ outcome: 'not_applied', reason: undefined, detail: error.detail.replace(EARLIER_ATTEMPT, '') });
 }

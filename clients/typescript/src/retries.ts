@@ -5,6 +5,8 @@ import type { Pulse } from './silence.js';
 export const PAUSE_STEP_MS = 100;
 export const LONGEST_PAUSE_MS = 1000;
 const OVERLOADED = 429;
+// An attempt that the deadline cuts short would leave the outcome unknown.
+const LAST_ATTEMPT_MS = 500;
 
 /** The end of a call. It also draws nearer while the machine sleeps, because idempotency keys expire meanwhile. */
 export class Deadline {
@@ -47,6 +49,8 @@ export class Retries {
   async run<T>(deadline: Deadline, attempt: (node: Pulse, timeoutMs: number) => Promise<T>): Promise<T> {
     const nodes = this.nodesInTurn();
     let mayBeApplied = false;
+    // It says more than a node that cannot be reached.
+    let refusal: QuorateError | undefined;
     for (let count = 1; ; count++) {
       const node = nodes.next().value;
       try {
@@ -57,7 +61,9 @@ export class Retries {
       } catch (error) {
         if (!(error instanceof QuorateError)) throw error;
         mayBeApplied ||= error.outcome === 'unknown';
+        if (error.status !== undefined) refusal = error;
         const pauseMs = this.pauseMs(error, count);
+        if (refusal && !mayBeApplied && pauseMs + LAST_ATTEMPT_MS >= deadline.remainingMs()) throw refusal;
         const isHopeless = error.code === UNTRUSTED && count >= this.members.nodes.length;
         if (isHopeless || !isRepeated(error) || pauseMs >= deadline.remainingMs()) {
           throw mayBeApplied && error.outcome === 'not_applied' ? error.with({ outcome: 'unknown' }) : error;

@@ -57,7 +57,7 @@ export interface BatchOptions extends WriteOptions {
 /** A row as it is stored. */
 export interface StoredRow<T = ChangeRow> {
   row: T;
-  /** For `if_match`. Null if the column `version` holds something other than an integer. */
+  /** For `if_match`. */
   etag: string | null;
   log_index: number;
 }

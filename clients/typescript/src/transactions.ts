@@ -151,7 +151,7 @@ export class Transaction {
 
   async #send<T>(call: Call<T>, deadline?: Deadline): Promise<Reply<T>> {
     // With a key, the state carries enough statements to continue on another node.
-    const reply = await this.#calls.send(call, { deadline, key: newKey(), retries: this.#retries });
+    const reply = await this.#calls.send(call, { deadline, key: newKey(), isKeyNew: true, retries: this.#retries });
     // It stays with this node, whichever other calls move to: PostgreSQL's transactions cannot follow.
     this.#retries ??= this.#calls.settings.retries.copy();
     return reply;

@@ -137,7 +137,7 @@ int run_as_host(RunFlags& flags) {
     return report_failure("A volume needs URLs without /db/.");
   if (options.sync == volume::SyncMode::response && flags.ports.empty()) {
     return report_failure(
-        "--sync response requires --port PUBLIC:PRIVATE. Otherwise, nothing would wait for a "
+        "--sync response requires --port HOST:PUBLIC:PRIVATE. Otherwise, nothing would wait for a "
         "commit.");
   }
   Result<std::vector<volume::RelayedPort>> ports = volume::parse_relayed_ports(flags.ports);
@@ -170,8 +170,8 @@ void add_sync_options(CLI::App& command, RunFlags& flags) {
               "--port", flags.ports,
               "While this host is the owner, relay the port PUBLIC to the application's port "
               "PRIVATE on loopback, and hold each response until all earlier changes are "
-              "committed. HOST is the IP address to listen on; by default, all. May be repeated.")
-          ->type_name("[HOST:]PUBLIC:PRIVATE")
+              "committed. HOST is the IP address to listen on, or [::] for all. May be repeated.")
+          ->type_name("HOST:PUBLIC:PRIVATE")
           ->allow_extra_args(false);
   command
       .add_flag("--proxy-protocol", flags.host.relay.has_proxy_protocol,
@@ -192,8 +192,7 @@ void add_compose_options(CLI::App& command, CLI::Option& program, RunFlags& flag
           .add_flag("--compose", flags.is_compose,
                     "Run the Docker Compose project in DIR, in place of a command. Its named "
                     "volumes are replicated too. Requires root.")
-          ->excludes(&program)
-          ->each([&flags](const std::string&) { flags.prefers_login_of_root = true; });
+          ->excludes(&program);
   volume::add_compose_flags(command, *compose, flags.compose);
 }
 
@@ -245,11 +244,9 @@ void add_run_command(CLI::App& app, std::function<int()>& chosen) {
                    "Copy the files of DIR into a new volume, verify them, and set the originals "
                    "aside. If DIR is empty, wait until the volume exists.");
   add_compose_options(command, *program, *flags);
-  command
-      .add_flag("--service", flags->is_service,
-                "Run this host as a systemd service, now and at every boot, with --restart and "
-                "a token for this volume alone. Requires root and the Debian package.")
-      ->each([flags](const std::string&) { flags->prefers_login_of_root = true; });
+  command.add_flag("--service", flags->is_service,
+                   "Run this host as a systemd service, now and at every boot, with --restart and "
+                   "a token for this volume alone. Requires root and the Debian package.");
   volume::add_supervision_options(command, *program, flags->host.supervision);
   add_sync_options(command, *flags);
   add_address_options(command, flags->host);

@@ -124,7 +124,6 @@ void add_commands_to(CLI::App& group, std::function<int()>& chosen) {
   leave.add_option("directory", call->path, "The host's directory. It becomes an ordinary one.")
       ->type_name("DIR")
       ->check(emptiness_problem)
-      ->each([call](const std::string&) { call->prefers_login_of_root = true; })
       ->required();
   leave.add_flag("--keep-files", call->keeps_files,
                  "Fill it with the volume's files, so that the application runs without Quorate. "

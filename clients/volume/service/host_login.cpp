@@ -6,14 +6,12 @@
 #include "clients/cpp/database_list.hpp"
 #include "clients/cpp/login_of_root.hpp"
 #include "clients/fuse/mount_lease.hpp"
+#include "common/volumes/host_user.hpp"
 #include "core/util/digest.hpp"
 #include "core/util/error_reason.hpp"
 
 namespace quorate::volume {
 namespace {
-
-// One user has the grants of all volumes. Each of its tokens is valid for one.
-constexpr const char* kHostUser = "volume-host";
 
 // Several machines may have one name. The id itself is not to be published.
 std::string note_of_machine() {
@@ -84,7 +82,7 @@ Result<void> revoke_host_logins(ApiClient& server, const std::string& volume,
   for (const JsonTree& token : listed->value("tokens", JsonTree::array())) {
     const std::string id = token.value("id", "");
     if (token.value("user", "") != kHostUser || token.value("database", "") != volume ||
-        token.value("note", "") != note_of_machine() || id == kept_id)
+        !token.value("note", "").starts_with(note_of_machine()) || id == kept_id)
       continue;
     if (auto revoked = server.send("DELETE", "/v1/tokens/" + url_encoded(id)); !revoked)
       return fail(revoked);

@@ -12,6 +12,10 @@
 namespace quorate {
 namespace {
 
+// The actions of patches/6-quoted-strings.diff.
+constexpr int kQuotedString = 1000;
+constexpr int kQuotedStringInDefinition = 1001;
+
 constexpr std::string_view kClusterPrefix = "_cluster_";
 constexpr std::string_view kSqlitePrefix = "sqlite_";
 // Of the table-valued functions that return what a PRAGMA does.
@@ -112,6 +116,8 @@ int Authorizer::decide(const Action& action) {
   switch (action.code) {
     case SQLITE_SELECT:
     case SQLITE_RECURSIVE: return SQLITE_OK;
+    case kQuotedString: return SQLITE_DENY;
+    case kQuotedStringInDefinition: return loads_dump_ ? SQLITE_OK : SQLITE_DENY;
     case SQLITE_REINDEX: reach_.defines = true; return SQLITE_OK;
     case SQLITE_READ: return decide_read(action);
     case SQLITE_FUNCTION:

@@ -49,9 +49,14 @@ class Authorizer {
   bool uses_patterns() const { return uses_patterns_; }
 
   // Whether a statement about a savepoint or a temporary object was compiled since
-  // forget_session().
+  // begin_session().
   bool has_changed_session() const { return has_changed_session_; }
-  void forget_session() { has_changed_session_ = false; }
+  void begin_session(bool loads_dump) {
+    has_changed_session_ = false;
+    loads_dump_ = loads_dump;
+  }
+  // A name in double quotes is never a string, except in the definitions of a dump.
+  bool loads_dump() const { return loads_dump_; }
 
  private:
   struct Action {
@@ -78,6 +83,7 @@ class Authorizer {
   StatementReach reach_;
   bool uses_patterns_ = false;
   bool has_changed_session_ = false;
+  bool loads_dump_ = false;
 };
 
 // Returns true for names that are reserved for Quorate: _cluster_..., in any case.

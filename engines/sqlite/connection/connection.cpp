@@ -121,6 +121,7 @@ Connection::Connection(const std::filesystem::path& file, Access access, const s
     return static_cast<RequestGuard*>(context)->is_over_after_pause() ? 1 : 0;
   };
   sqlite3_progress_handler(handle(), kInstructionsBetweenChecks, is_over, &guard_);
+  install_functions(handle(), counters_);
   install_bounded_functions(handle(), guard_);
   make_fts5_safe(handle(), guard_);
   if (!is_small) install_bounded_patterns(handle(), guard_);

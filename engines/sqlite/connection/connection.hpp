@@ -13,6 +13,7 @@
 #include "core/util/shared_value.hpp"
 #include "engines/sqlite/base/request_limits.hpp"
 #include "engines/sqlite/connection/authorizer.hpp"
+#include "engines/sqlite/functions/functions.hpp"
 
 namespace quorate {
 
@@ -50,6 +51,7 @@ class Connection {
   sqlite3* handle() { return database_.getHandle(); }
   Authorizer& authorizer() { return authorizer_; }
   RequestGuard& guard() { return guard_; }
+  TransactionContext& counters() { return counters_; }
   // Those of the client whose statement runs next, for functions that read tables by themselves.
   void use_rights(const SharedValue<Rights>& rights) { rights_ = rights; }
   // Has clients' statements report there. It must outlive the connection.
@@ -64,6 +66,7 @@ class Connection {
   // Declared before the database, whose functions use them.
   RequestGuard guard_;
   SharedValue<Rights> rights_;
+  TransactionContext counters_;
   SQLite::Database database_;
   Authorizer authorizer_;
   DatabaseActivity* activity_ = nullptr;

@@ -10,6 +10,7 @@
 #include "core/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
+#include "engines/sqlite/schema/content_sources.hpp"
 #include "engines/sqlite/schema/table_list.hpp"
 
 namespace quorate {
@@ -78,9 +79,7 @@ void add_virtual_tables(sqlite3* database, std::set<std::string> marks, Statemen
   reach.reads_schema |= !marks.empty();
 }
 
-}  // namespace
-
-StatementReach whole_reach(sqlite3* database, const std::string& sql, StatementReach told) {
+StatementReach with_opened_tables(sqlite3* database, const std::string& sql, StatementReach told) {
   const Opened opened = opened_by(database, sql);
   // One pass for all of them, because sqlite_schema has no index.
   std::set<std::int64_t> unknown = opened.roots;
@@ -101,6 +100,22 @@ StatementReach whole_reach(sqlite3* database, const std::string& sql, StatementR
   // The first page is the schema's own.
   told.reads_schema |= !unknown.empty();
   if (!opened.virtual_tables.empty()) add_virtual_tables(database, opened.virtual_tables, told);
+  return told;
+}
+
+}  // namespace
+
+StatementReach whole_reach(sqlite3* database, const std::string& sql, StatementReach told) {
+  told = with_opened_tables(database, sql, std::move(told));
+  // The list grows meanwhile, by each name once.
+  for (std::size_t i = 0; i < told.reads.size(); ++i) {
+    const std::optional<std::string> source = content_source_of(database, told.reads[i]);
+    const std::optional<ListedTable> listed = source ? find_table(database, *source) : std::nullopt;
+    if (listed && listed->type != "view") add(told.reads, listed->name);
+    if (listed && listed->type == "view")
+      told = with_opened_tables(database, "SELECT * FROM main." + quoted_name(*source),
+                                std::move(told));
+  }
   return told;
 }
 

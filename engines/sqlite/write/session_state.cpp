@@ -50,7 +50,7 @@ void SessionState::begin(const Transaction& transaction) {
   keeps_orphans_ = may_ignore_checks_ = transaction.keeps_orphans;
   is_changed_ = has_set_auto_vacuum_ = false;
   missing_before_.reset();
-  connection_.authorizer().forget_session();
+  connection_.authorizer().begin_session(transaction.is_dump);
   wants_references_ = !transaction.checks_references_at_end;
   enforce_references(wants_references_);
 }

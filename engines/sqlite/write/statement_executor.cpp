@@ -43,10 +43,12 @@ StatementExecutor::StatementExecutor(Connection& connection, pages::PageCopy& co
 void StatementExecutor::begin_transaction() {
   inserted_before_undone_.reset();
   staged_.reset();
+  quoted_names_.begin_transaction();
 }
 
 void StatementExecutor::forget_schema() {
   schema_memory_.forget();
+  quoted_names_.forget();
   are_statements_stale_ = true;
   look_for_virtual_tables();
 }
@@ -155,7 +157,7 @@ Result<StatementResult> StatementExecutor::run_statement(const Statement& statem
         rows_.note_definition(table->definition);
         has_virtual_tables_ = true;
       }
-      return StatementResult{.last_insert_id = inserted_before};
+      return StatementResult{.last_insert_id = last_insert_id(connection_.handle())};
     }
   }
   const Result<CompiledStatement*> compiled = statements_.get(connection_, statement.sql);
@@ -171,6 +173,7 @@ Result<StatementResult> StatementExecutor::run_statement(const Statement& statem
     if (!client.drops().empty()) {
       if (auto free = session_.before_drop(client.drops()); !free) return fail(free);
     }
+    if (!connection_.authorizer().loads_dump()) quoted_names_.before_definition(statement.sql);
     schema_memory_.before_definition(statement.sql);
     settle();
     ++definitions_;
@@ -192,9 +195,12 @@ Result<StatementResult> StatementExecutor::run_statement(const Statement& statem
   if (auto mended = rows_.end_statement(); !mended) return fail(mended);
   // A new virtual table inserts rows of its own.
   if (client.is_definition()) sqlite3_set_last_insert_rowid(connection_.handle(), inserted_before);
-  result.last_insert_id = sqlite3_last_insert_rowid(connection_.handle());
+  result.last_insert_id = last_insert_id(connection_.handle());
   if (client.is_definition()) {
     if (auto fits = after_definition(statement); !fits) return fail(fits);
+    if (!connection_.authorizer().loads_dump()) {
+      if (auto named = quoted_names_.after_definition(statement.sql); !named) return fail(named);
+    }
   }
   return result;
 }
@@ -214,13 +220,16 @@ Result<void> StatementExecutor::run_bound(const Statement& statement, CompiledSt
   }
   const bool changes_rows =
       client.kind() != StatementKind::read && client.kind() != StatementKind::other;
+  connection_.counters().has_changes |= changes_rows;
   std::int64_t changed = changes_rows ? sqlite3_changes64(connection_.handle()) : 0;
   // A view has no rows of its own. What counts is what its INSTEAD OF triggers have changed.
   if (changes_rows && client.changes_view())
     changed = sqlite3_total_changes64(connection_.handle()) - total_before;
   result.rows_affected += changed;
   const StatementKind kind = client.kind();
-  const bool looks_for_rows = kind == StatementKind::update || kind == StatementKind::remove;
+  const bool looks_for_rows =
+      kind == StatementKind::update || kind == StatementKind::remove ||
+      (changes_rows && is_stale_upsert(statement, SqlDialect::sqlite, changed));
   return check_row_count(statement, looks_for_rows,
                          kind == StatementKind::read ? returned : changed);
 }

@@ -17,6 +17,7 @@
 #include "engines/sqlite/statement/statement_cache.hpp"
 #include "engines/sqlite/write/application_indexes.hpp"
 #include "engines/sqlite/write/command_runner.hpp"
+#include "engines/sqlite/write/quoted_names.hpp"
 #include "engines/sqlite/write/row_watch.hpp"
 #include "engines/sqlite/write/schema_memory.hpp"
 #include "engines/sqlite/write/session_state.hpp"
@@ -79,6 +80,7 @@ class StatementExecutor {
   RowWatch& rows_;
   SessionState& session_;
   SchemaMemory schema_memory_;
+  QuotedNames quoted_names_{connection_.database()};
   bool has_virtual_tables_ = false;
   SQLite::Statement settle_;
   SQLite::Statement settled_;

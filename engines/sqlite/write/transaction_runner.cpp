@@ -53,7 +53,6 @@ TransactionRunner::TransactionRunner(Connection& connection, pages::PageCopy& co
       read_cookie_(connection.handle(), "PRAGMA main.schema_version"),
       executor_(connection, copy, recorder_, rows_, session_),
       kept_results_(copy) {
-  install_functions(connection.handle(), context_);
   install_repeatable_functions(connection.handle());
   executor_.look_for_virtual_tables();
 }
@@ -68,8 +67,7 @@ bool TransactionRunner::is_ended() const {
 }
 
 void TransactionRunner::begin() {
-  sqlite3_set_last_insert_rowid(connection_.handle(), 0);
-  context_.changes_before = sqlite3_total_changes64(connection_.handle());
+  connection_.counters().begin(connection_.handle());
   rows_.begin_transaction();
   recorder_.begin_transaction();
   executor_.begin_transaction();

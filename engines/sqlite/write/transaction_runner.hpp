@@ -6,7 +6,6 @@
 #include "core/storage/replicated_engine.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/connection/connection.hpp"
-#include "engines/sqlite/functions/functions.hpp"
 #include "engines/sqlite/pages/copy/page_copy.hpp"
 #include "engines/sqlite/write/kept_results.hpp"
 #include "engines/sqlite/write/row_watch.hpp"
@@ -77,7 +76,6 @@ class TransactionRunner {
   void keep(const Transaction& transaction);
 
   Connection& connection_;
-  TransactionContext context_;
   RowRecorder recorder_;
   RowWatch rows_;
   SessionState session_;

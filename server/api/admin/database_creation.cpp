@@ -29,8 +29,8 @@ class DatabaseCreation {
       : services_(services), request_(request), wanted_(std::move(wanted)), has_key_(key) {
     if (!key) return;
     const std::string what = request.upload == nullptr ? request.body : "a file";
-    const Digest mark = digest_of(request.context.user + '\n' + *key + '\n' + wanted_.name + '\n' +
-                                  std::to_string(wanted_.max_bytes) + '\n' + what);
+    const Digest mark = digest_of(request.context.account() + '\n' + *key + '\n' + wanted_.name +
+                                  '\n' + std::to_string(wanted_.max_bytes) + '\n' + what);
     id_ = (mark.low & kKeyedIdBits) | (id_ & ~kKeyedIdBits);
   }
 

@@ -30,24 +30,42 @@ Result<TableAccess> decode_table_access(const JsonPointer& place, JsonValue& val
   return tables;
 }
 
-Result<Grant> decode_grant(const JsonPointer& place, JsonValue& value) {
+void PermissionChange::apply(UserRole& present_role, TableAccess& present_tables) const {
+  if (role) present_role = *role;
+  if (tables) {
+    present_tables = *tables;
+  } else if (role == UserRole::none) {
+    std::erase_if(present_tables, [](const auto& table) { return table.second != Access::none; });
+  }
+}
+
+Result<PermissionChange> decode_grant_change(const JsonPointer& place, JsonValue& value) {
   Result<JsonValue::Object*> object = expect_object(place, value);
   if (!object) return fail(object);
-  Grant grant;
-  std::optional<UserRole> role;
+  PermissionChange change;
   std::optional<Error> error;
   for (JsonMember& member : **object) {
     if (member.name == "role") {
-      store(decode_role(place.at(member.name), member.value), role, error);
+      store(decode_role(place.at(member.name), member.value), change.role, error);
     } else if (member.name == "tables") {
-      store(decode_table_access(place.at(member.name), member.value), grant.tables, error);
+      store(decode_table_access(place.at(member.name), member.value), change.tables, error);
     } else {
       return unknown_field(place, member.name, "role, tables");
     }
     if (error) return fail(std::move(*error));
   }
-  if (!role) return malformed(place, "needs the field \"role\".");
-  grant.role = role_in_database(*role);
+  if (!change.role && !change.tables)
+    return malformed(place, "needs the field \"role\" or \"tables\".");
+  if (change.role) change.role = role_in_database(*change.role);
+  return change;
+}
+
+Result<Grant> decode_grant(const JsonPointer& place, JsonValue& value) {
+  const Result<PermissionChange> change = decode_grant_change(place, value);
+  if (!change) return fail(change);
+  if (!change->role) return malformed(place, "needs the field \"role\".");
+  Grant grant;
+  change->apply(grant.role, grant.tables);
   return grant;
 }
 

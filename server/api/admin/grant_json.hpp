@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 
 #include "common/json/json_tree.hpp"
@@ -17,7 +18,17 @@ using NamedGrants = std::map<std::string, Grant>;
 
 Result<UserRole> decode_role(const JsonPointer& place, JsonValue& value);
 Result<TableAccess> decode_table_access(const JsonPointer& place, JsonValue& value);
-// Decodes {"role", "tables"}.
+// What a request says about a user's permissions in one database.
+struct PermissionChange {
+  // Leaves what is omitted as it is. But the role `none` ends all exceptions that allow something.
+  void apply(UserRole& present_role, TableAccess& present_tables) const;
+
+  std::optional<UserRole> role = {};
+  std::optional<TableAccess> tables = {};
+};
+
+// Both decode {"role", "tables"}. The second requires the role.
+Result<PermissionChange> decode_grant_change(const JsonPointer& place, JsonValue& value);
 Result<Grant> decode_grant(const JsonPointer& place, JsonValue& value);
 Result<NamedGrants> decode_grants(const JsonPointer& place, JsonValue& value);
 // Accepts the name of any database but `main`.

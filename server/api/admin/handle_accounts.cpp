@@ -4,31 +4,33 @@
 
 #include "common/json/json_tree.hpp"
 #include "common/secrets/secrets.hpp"
+#include "config/setting_values.hpp"
 #include "core/util/unix_time.hpp"
+#include "server/access/account_marks.hpp"
 #include "server/api/admin/account_changes.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/admin/cluster_upgrade.hpp"
 #include "server/api/admin/grant_json.hpp"
 #include "server/api/admin/node_admission.hpp"
+#include "server/api/admin/user_request.hpp"
 #include "server/api/cluster_services.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/http/problem.hpp"
+#include "server/http/proxy_marks.hpp"
 #include "server/http/request_target.hpp"
 #include "server/joining/admission_records.hpp"
+#include "server/joining/host_tokens.hpp"
 #include "server/json/request_fields.hpp"
 
 namespace quorate {
 
 namespace {
 
-constexpr std::size_t kMinPasswordBytes = 8;
-constexpr std::size_t kMaxPasswordBytes = 1'024;
 constexpr std::size_t kMaxNoteBytes = 200;
 constexpr std::int64_t kMaxLimit = std::numeric_limits<std::uint32_t>::max();
 
 // --- the accounts as JSON ---
 
-// Both have the fields of release 0.3 alone, unless databases concern them.
 JsonTree to_json(const User& user, const NamedGrants& grants) {
   JsonTree json{{"name", user.name},
                 {"role", to_string(user.role)},
@@ -37,7 +39,8 @@ JsonTree to_json(const User& user, const NamedGrants& grants) {
                 {"limits",
                  {{"requests_per_second", user.limits.requests_per_second},
                   {"concurrent_requests", user.limits.concurrent_requests},
-                  {"statement_time_ms", user.limits.statement_time_ms}}}};
+                  {"statement_time_ms", user.limits.statement_time_ms}}},
+                {"etag", tag_of_user(user, grants)}};
   if (user.has_had_grant) json["databases"] = grants_json(grants);
   return json;
 }
@@ -69,84 +72,6 @@ boost::asio::awaitable<Result<NamedGrants>> shown_grants(const ClusterServices& 
 }
 
 // --- requests ---
-
-Result<UserLimits> decode_limits(const JsonPointer& place, JsonValue& value) {
-  Result<JsonValue::Object*> object = expect_object(place, value);
-  if (!object) return fail(object);
-  UserLimits limits;
-  for (JsonMember& member : **object) {
-    std::uint32_t* const limit = member.name == "requests_per_second" ? &limits.requests_per_second
-                                 : member.name == "concurrent_requests"
-                                     ? &limits.concurrent_requests
-                                 : member.name == "statement_time_ms" ? &limits.statement_time_ms
-                                                                      : nullptr;
-    if (limit == nullptr) {
-      return unknown_field(place, member.name,
-                           "requests_per_second, concurrent_requests, statement_time_ms");
-    }
-    const auto number = expect_integer(place.at(member.name), member.value, 0, kMaxLimit);
-    if (!number) return fail(number);
-    *limit = static_cast<std::uint32_t>(*number);
-  }
-  return limits;
-}
-
-Result<std::string> decode_password(const JsonPointer& place, JsonValue& value) {
-  Result<std::string> password = expect_string(place, value);
-  if (!password || (password->size() >= kMinPasswordBytes && password->size() <= kMaxPasswordBytes))
-    return password;
-  return malformed(place, "must have " + std::to_string(kMinPasswordBytes) + " to " +
-                              std::to_string(kMaxPasswordBytes) + " bytes.");
-}
-
-Result<std::string> decode_new_password(JsonValue& body) {
-  const JsonPointer root;
-  Result<JsonValue::Object*> object = expect_object(root, body);
-  if (!object) return fail(object);
-  Result<std::string> password = malformed(root, "needs the field \"password\".");
-  for (JsonMember& member : **object) {
-    if (member.name != "password") return unknown_field(root, member.name, "password");
-    password = decode_password(root.at(member.name), member.value);
-  }
-  return password;
-}
-
-struct UserRequest {
-  User user;
-  // Without one, the user keeps the password that there is.
-  std::optional<std::string> password;
-  // Without this, the user keeps their grants: earlier clients do not know of them.
-  std::optional<NamedGrants> databases;
-};
-
-Result<UserRequest> decode_user(JsonValue& body) {
-  const JsonPointer root;
-  Result<JsonValue::Object*> object = expect_object(root, body);
-  if (!object) return fail(object);
-  UserRequest request;
-  std::optional<UserRole> role;
-  std::optional<Error> error;
-  for (JsonMember& member : **object) {
-    const JsonPointer place = root.at(member.name);
-    if (member.name == "role") {
-      store(decode_role(place, member.value), role, error);
-    } else if (member.name == "tables") {
-      store(decode_table_access(place, member.value), request.user.tables, error);
-    } else if (member.name == "databases") {
-      store(decode_grants(place, member.value), request.databases, error);
-    } else if (member.name == "limits") {
-      store(decode_limits(place, member.value), request.user.limits, error);
-    } else if (member.name == "password") {
-      store(decode_password(place, member.value), request.password, error);
-    } else {
-      return unknown_field(root, member.name, "role, tables, databases, limits, password");
-    }
-    if (error) return fail(std::move(*error));
-  }
-  if (!role) return malformed(root, "needs the field \"role\".");
-  request.user.role = *role;
-  return request;
-}
 
 struct TokenRequest {
   std::string user;
@@ -239,6 +164,41 @@ Result<User> find_for_new_password(const Accounts& accounts, const HttpRequest& 
   return *user;
 }
 
+// `shown` are the grants with the names of their databases, as they were in `before`.
+Result<void> check_user_precondition(const HttpRequest& request, const Accounts& accounts,
+                                     const std::string& name, const NamedGrants& shown,
+                                     const UserGrants& before) {
+  const User* const user = accounts.users().find(name);
+  if (user != nullptr && request.headers.count("If-None-Match") != 0)
+    return fail(ErrorCode::precondition_failed, "There is a user " + name + " already.");
+  if (request.headers.count("If-Match") == 0) return {};
+  if (user == nullptr)
+    return fail(ErrorCode::precondition_failed, "The user " + name + " has been removed.");
+  const UserGrants& now = accounts.grants_of(name);
+  bool has_same_grants = now.size() == before.size();
+  now.for_each([&](DatabaseId id, const Grant& grant) {
+    return has_same_grants =
+               has_same_grants && before.find(id) != nullptr && *before.find(id) == grant;
+  });
+  const std::string_view tag = request.headers.find("If-Match");
+  if (tag == "*" || (has_same_grants && tag.ends_with(tag_of_user(*user, shown)))) return {};
+  return fail(ErrorCode::precondition_failed,
+              "The user " + name + " has changed since you read it. Read it again.");
+}
+
+// Returns the node on the client's machine, or nothing.
+NodeId node_at_client(const ClusterServices& services, const HttpRequest& request) {
+  if (is_loopback(request.client) && !has_proxy_marks(request))
+    return services.running.config().member.id;
+  for (const NodeStatus& node : services.process.cluster.known_status().nodes) {
+    if (node.peer.starts_with(request.client + ':') ||
+        node.peer.starts_with('[' + request.client + ']'))
+      return node.id;
+  }
+  // Root's login is valid only at the node of the same machine.
+  return request.context.user.starts_with("root (") ? services.running.config().member.id : "";
+}
+
 HttpResponse answer_with(const JsonTree& json, std::optional<std::uint64_t> index = {},
                          unsigned status = 200) {
   return {.status = status, .index = index, .body = to_text(json)};
@@ -286,8 +246,7 @@ HandlerResult put_user(const ClusterServices& services, const HttpRequest& reque
   if (!body) co_return fail(body);
   Result<UserRequest> decoded = decode_user(*body);
   if (!decoded) co_return fail(decoded);
-  User& user = decoded->user;
-  user.name = percent_decoded(request.path_arguments.front());
+  User user{.name = percent_decoded(request.path_arguments.front())};
   if (!is_user_name(user.name)) {
     co_return fail(ErrorCode::malformed_request,
                    "A user's name has 1 to 64 letters, digits, '-', '_', '.' and '@'.");
@@ -295,21 +254,21 @@ HandlerResult put_user(const ClusterServices& services, const HttpRequest& reque
   const Result<SharedAccounts> known =
       co_await known_accounts(services.process.cluster, services.limits.core);
   if (!known) co_return fail(known);
-  Result<NamedGrants> grants;
-  if (decoded->databases) {
+  const UserGrants former_grants = (*known)->grants_of(user.name);
+  const Result<NamedGrants> shown = co_await shown_grants(services, former_grants);
+  Result<NamedGrants> grants = shown;
+  if (shown && decoded->databases)
     grants = co_await grants_for(services, user.name, std::move(*decoded->databases));
-  } else {
-    grants = co_await shown_grants(services, (*known)->grants_of(user.name));
-  }
   if (!grants) co_return fail(grants);
+  std::string password_hash;
   if (decoded->password) {
     const User* former = (*known)->users().find(user.name);
     auto hash = co_await services.process.authenticator.hash(
         *decoded->password, former == nullptr ? "" : former->password_hash);
     if (!hash) co_return fail(hash);
-    user.password_hash = std::move(*hash);
+    password_hash = std::move(*hash);
   }
-  if (user.role == UserRole::database_admin) {
+  if (decoded->in_main.role == UserRole::database_admin) {
     const Result<std::uint64_t> upgraded = co_await upgrade_cluster(
         services.process.cluster, request, deadline_after(services.limits.core.default_timeout));
     if (!upgraded) co_return fail(upgraded);
@@ -318,14 +277,23 @@ HandlerResult put_user(const ClusterServices& services, const HttpRequest& reque
   const auto change = [&](const Accounts& accounts) -> Result<AccountsChange> {
     const User* former = accounts.users().find(user.name);
     is_new = former == nullptr;
-    if (!is_new && !decoded->password) user.password_hash = former->password_hash;
-    user.has_had_grant = (!is_new && former->has_had_grant) || !grants->empty();
+    if (auto met = check_user_precondition(request, accounts, user.name, *shown, former_grants);
+        !met)
+      return fail(met);
+    Result<User> next = decoded->applied_to(former, user.name);
+    if (!next) return fail(next);
+    user = std::move(*next);
+    if (decoded->password) user.password_hash = password_hash;
+    user.has_had_grant = user.has_had_grant || !grants->empty();
     AccountsChange changed{.users = {{user.name, user}}};
     if (decoded->databases) replace_grants(accounts.grants_of(user.name), *grants, changed);
     return changed;
   };
   const Result<std::uint64_t> index =
       co_await change_accounts(services.process, services.limits.core, request, change);
+  if (!index && !is_new && request.headers.count("If-None-Match") != 0 &&
+      index.error().code == ErrorCode::precondition_failed)
+    co_return problem_response(HttpProblem::user_exists, index.error().message, request.context.id);
   if (!index) co_return fail(index);
   co_return answer_with(to_json(user, *grants), *index, is_new ? 201 : 200);
 }
@@ -361,7 +329,7 @@ HandlerResult delete_user(const ClusterServices& services, const HttpRequest& re
   const Result<void> parameters = check_query_parameters(request, {});
   if (!parameters) co_return fail(parameters);
   const std::string name = percent_decoded(request.path_arguments.front());
-  const auto change = [&name](const Accounts& accounts) -> Result<AccountsChange> {
+  const auto change = [&](const Accounts& accounts) -> Result<AccountsChange> {
     if (accounts.users().find(name) == nullptr) return no_user(name);
     AccountsChange removal{.users = {{name, std::nullopt}}};
     accounts.tokens().for_each([&](const std::string& id, const Token& token) {
@@ -369,6 +337,7 @@ HandlerResult delete_user(const ClusterServices& services, const HttpRequest& re
       return true;
     });
     replace_grants(accounts.grants_of(name), {}, removal);
+    mark_removal(accounts, name, unix_ms(), services.limits.core.key_retention, removal);
     return removal;
   };
   const Result<std::uint64_t> index =
@@ -392,7 +361,7 @@ HandlerResult get_tokens(const ClusterServices& services, const HttpRequest& req
   if (!names) co_return fail(names);
   JsonTree tokens = JsonTree::array();
   (*accounts)->tokens().for_each([&](const std::string&, const Token& token) {
-    if (is_invitation(token) || is_node_key(token)) return true;
+    if (is_invitation(token) || is_node_key(token) || is_account_mark(token)) return true;
     if (!token.database || names->contains(*token.database))
       tokens.push_back(to_json(token, *names));
     return true;
@@ -420,14 +389,14 @@ HandlerResult post_token(const ClusterServices& services, const HttpRequest& req
   }
   const std::string secret = random_secret();
   const std::int64_t now_ms = unix_ms();
-  const Token token{
-      .id = random_id(),
-      .user = decoded->user,
-      .hash = secret_digest(secret),
-      .note = decoded->note,
-      .created_ms = now_ms,
-      .expires_ms = decoded->expires_in_s == 0 ? 0 : now_ms + 1'000 * decoded->expires_in_s,
-      .database = database};
+  Token token{.id = random_id(),
+              .user = decoded->user,
+              .hash = secret_digest(secret),
+              .note = decoded->note,
+              .created_ms = now_ms,
+              .expires_ms = decoded->expires_in_s == 0 ? 0 : now_ms + 1'000 * decoded->expires_in_s,
+              .database = database};
+  tie_to_node(token, node_at_client(services, request));
   const auto change = [&token](const Accounts& accounts) -> Result<AccountsChange> {
     if (accounts.users().find(token.user) == nullptr) return no_user(token.user);
     return AccountsChange{.tokens = {{token.id, token}}};
@@ -446,7 +415,7 @@ HandlerResult delete_token(const ClusterServices& services, const HttpRequest& r
   const std::string id = percent_decoded(request.path_arguments.front());
   const auto change = [&id](const Accounts& accounts) -> Result<AccountsChange> {
     const Token* token = accounts.tokens().find(id);
-    if (token == nullptr || is_node_key(*token))
+    if (token == nullptr || is_node_key(*token) || is_account_mark(*token))
       return fail(ErrorCode::not_found, "There is no token " + id + ".");
     return AccountsChange{.tokens = {{id, std::nullopt}}};
   };

@@ -103,8 +103,7 @@ HandlerResult get_cluster(const ClusterServices& services, const HttpRequest& re
   co_await judge_backup_settings(judged, settings, health);
   if (request.is_of_tenant) health = health_for_tenant(std::move(health));
   JsonTree json = to_json(health);
-  json["settings"] = to_json(
-      request.is_of_tenant ? SettingsStatus{} : settings);
+  json["settings"] = to_json(request.is_of_tenant ? SettingsStatus{} : settings);
   co_return HttpResponse{.body = to_text(json)};
 }
 

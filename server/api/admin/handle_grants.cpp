@@ -33,17 +33,20 @@ HandlerResult put_grant(const ClusterServices& services, const HttpRequest& requ
   Result<JsonValue> body = read_json(request.body, services.limits.json);
   if (!body) co_return fail(body);
   const JsonPointer root;
-  Result<Grant> grant = decode_grant(root, *body);
-  if (!grant) co_return fail(grant);
+  const Result<PermissionChange> wanted = decode_grant_change(root, *body);
+  if (!wanted) co_return fail(wanted);
   const Result<GrantKey> key = co_await requested_grant(services, request);
   if (!key) co_return fail(key);
-  grant->key = *key;
+  Grant grant;
   bool is_new = false;
   const auto change = [&](const Accounts& accounts) -> Result<AccountsChange> {
     const User* user = accounts.users().find(key->user);
     if (user == nullptr) return no_user(key->user);
-    is_new = accounts.grants_of(key->user).find(key->database) == nullptr;
-    AccountsChange granting{.grants = {{*key, *grant}}};
+    const Grant* const former = accounts.grants_of(key->user).find(key->database);
+    is_new = former == nullptr;
+    grant = is_new ? Grant{.key = *key} : *former;
+    wanted->apply(grant.role, grant.tables);
+    AccountsChange granting{.grants = {{*key, grant}}};
     if (user->has_had_grant) return granting;
     User marked = *user;
     marked.has_had_grant = true;
@@ -54,7 +57,7 @@ HandlerResult put_grant(const ClusterServices& services, const HttpRequest& requ
       co_await change_accounts(services.process, services.limits.core, request, change);
   if (!index) co_return fail(index);
   co_return HttpResponse{
-      .status = is_new ? 201U : 200U, .index = *index, .body = to_text(grant_json(*grant))};
+      .status = is_new ? 201U : 200U, .index = *index, .body = to_text(grant_json(grant))};
 }
 
 HandlerResult delete_grant(const ClusterServices& services, const HttpRequest& request) {

@@ -1,5 +1,6 @@
 // GET /v1/settings, and GET, PUT and DELETE /v1/settings/{name}
 #include "config/setting_checks.hpp"
+#include "config/setting_scopes.hpp"
 #include "server/api/admin/account_changes.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/cluster_services.hpp"
@@ -69,7 +70,34 @@ boost::asio::awaitable<SettingsOverview> latest_settings(const ClusterServices& 
   };
   [[maybe_unused]] const Result<SharedAccounts> latest =
       co_await await_result<SharedAccounts>(deadline_after(kLeaderTime), ask);
-  co_return services.settings.overview(cluster.known_status());
+  const ClusterStatus status = cluster.known_status();
+  SettingsOverview overview = services.settings.overview(status);
+  overview.values["mode"] = to_string(status.mode);
+  co_return overview;
+}
+
+// The log carries the mode by itself, not among the settings.
+boost::asio::awaitable<Result<SettingsService::Warnings>> switch_mode(
+    const ClusterServices& services, const SettingRequest& wanted) {
+  ServeConfig chosen;
+  if (auto valid = apply_stored(*wanted.setting, wanted.value.value_or("quorum"), chosen); !valid)
+    co_return fail(ErrorCode::malformed_request, std::move(valid.error()));
+  const Deadline deadline = deadline_after(services.limits.core.default_timeout);
+  auto start = [&](Cluster::Callback<std::uint64_t> done) {
+    services.process.cluster.set_mode(
+        chosen.cluster.mode, {.deadline = deadline, .context = wanted.context}, std::move(done));
+  };
+  const Result<std::uint64_t> index = co_await await_result<std::uint64_t>(deadline, start);
+  if (!index) co_return fail(index);
+  SettingsService::Warnings warnings;
+  for (const auto& [node, report] :
+       services.settings.overview(services.process.cluster.known_status()).reports) {
+    const auto own = report.own.find("mode");
+    if (own != report.own.end() && own->second.value != to_string(chosen.cluster.mode))
+      warnings.push_back("Remove the mode from " + own->second.source + " of node " + node +
+                         ", or it will not start again.");
+  }
+  co_return warnings;
 }
 
 HandlerResult change_setting(const ClusterServices& services, Result<SettingRequest> wanted) {
@@ -79,7 +107,11 @@ HandlerResult change_setting(const ClusterServices& services, Result<SettingRequ
     services.settings.change(*wanted, std::move(done));
   };
   const Deadline deadline = deadline_after(SettingsService::kChangeTime);
-  const Result<Warnings> warnings = co_await await_result<Warnings>(deadline, start);
+  Result<Warnings> warnings;
+  if (wanted->setting->name == "mode")
+    warnings = co_await switch_mode(services, *wanted);
+  else
+    warnings = co_await await_result<Warnings>(deadline, start);
   if (!warnings)
     co_return fail(Deadline::clock::now() < deadline ? warnings.error() : no_response(true));
   const SettingsOverview overview = co_await latest_settings(services);

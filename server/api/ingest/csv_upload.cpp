@@ -9,9 +9,9 @@ namespace {
 
 constexpr std::size_t kPreviewRows = 20;
 
-JsonTree previewed_value(const CsvValue& value) {
-  if (value.kind == CsvValue::Kind::null) return {};
-  if (value.kind == CsvValue::Kind::blob) return "x'" + to_hex(value.text) + "'";
+JsonTree previewed_value(const TextValue& value) {
+  if (value.kind == TextValue::Kind::null) return {};
+  if (value.kind == TextValue::Kind::blob) return "x'" + to_hex(value.text) + "'";
   return value.text;
 }
 
@@ -41,7 +41,7 @@ Result<std::string> preview_csv_upload(const CsvPlan& plan, const CsvStart& star
     if (*row == nullptr) break;
     if (++count <= plan.options.skip_rows.value_or(0) || first.size() == kPreviewRows) continue;
     JsonTree& values = first.emplace_back(JsonTree::array());
-    for (const CsvValue& value : (*row)->values) values.push_back(previewed_value(value));
+    for (const TextValue& value : (*row)->values) values.push_back(previewed_value(value));
   }
   JsonTree skipped = JsonTree::array();
   for (const SkippedRow& row : rows.skipped())

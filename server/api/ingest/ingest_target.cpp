@@ -22,10 +22,7 @@ boost::asio::awaitable<Result<CsvTarget>> describe_target(const DatabaseAccess& 
     const char* const advice = options.is_csv ? " With create=true, it is created." : "";
     co_return fail(ErrorCode::not_found, "There is no table \"" + table + "\"." + advice);
   }
-  CsvTarget target{.dialect = access.dialect};
-  for (const ColumnDescription& column : schema->tables.front().columns)
-    target.add_column(column.name, column.type, column.generated);
-  co_return target;
+  co_return CsvTarget::of(schema->tables.front().columns, access.dialect);
 }
 
 }  // namespace

@@ -6,6 +6,8 @@
 #include <utility>
 
 #include "common/json/json_writer.hpp"
+#include "common/values/primary_key.hpp"
+#include "core/util/ascii.hpp"
 #include "core/util/quoting.hpp"
 #include "server/json/json_column.hpp"
 #include "server/json/parameters_json.hpp"
@@ -47,11 +49,11 @@ JsonRecords::JsonRecords(RecordTarget target)
       columns_(target_.columns.names),
       generated_(target_.columns.generated) {
   const CsvTarget& table = target_.columns;
-  const CsvOptions options{.accepts_conversions = target_.accepts_conversions};
-  for (std::size_t i = 0; i < table.names.size(); ++i) {
-    guards_.emplace_back(CsvColumn{.name = table.names[i], .type = table.types[i]}, CsvLayout(),
-                         table.dialect, options);
-  }
+  const ConversionOptions options{.dialect = table.dialect,
+                                  .accepts_all = target_.accepts_conversions};
+  for (std::size_t i = 0; i < table.names.size(); ++i)
+    conversions_.emplace_back(table.names[i], table.types[i], options,
+                              table.is_key(table.names[i]));
 }
 
 Result<void> JsonRecords::add(JsonValue& value, std::uint64_t line) {
@@ -61,6 +63,21 @@ Result<void> JsonRecords::add(JsonValue& value, std::uint64_t line) {
   if (!has_table) return refuse_record("The line must be an object, as the first is.");
   if (auto* const array = value.as<JsonValue::Array>()) return add_array(*array, line);
   return refuse_record("The line must be an array or an object.");
+}
+
+void JsonRecords::learn_from(JsonValue& later) {
+  const auto learn = [this](JsonValue& value) { learn_spelling(value, *undecided_); };
+  if (auto* const array = later.as<JsonValue::Array>();
+      array != nullptr && array->size() == keys_.size())
+    learn((*array)[undecided_place_]);
+  if (auto* const object = later.as<JsonValue::Object>()) {
+    for (JsonMember& member : *object) {
+      const std::optional<std::size_t> column = columns_.find(member.name);
+      if (column && &conversions_[*column] == undecided_) learn(member.value);
+    }
+  }
+  const ColumnSpelling& spelling = undecided_->spelling();
+  if (spelling.decimal_mark == '.' || spelling.groups_with_point || spelling.date_order) settle();
 }
 
 Result<void> JsonRecords::add_batch(RowBatch batch) {
@@ -80,6 +97,8 @@ bool JsonRecords::take_frame(JsonValue::Object& object) {
     if (!has_exactly(object, {"end", "rows", "truncated"}) || member("end").as<bool>() == nullptr)
       return false;
     result_columns_.reset();
+    result_types_.clear();
+    has_keys_ = false;
     return true;
   }
   if (!has_exactly(object, {"columns", "types", "node", "index"})) return false;
@@ -88,6 +107,12 @@ bool JsonRecords::take_frame(JsonValue::Object& object) {
   if (names == nullptr || !std::ranges::all_of(*names, is_text)) return false;
   result_columns_.emplace();
   for (JsonValue& name : *names) result_columns_->push_back(*name.as<std::string>());
+  auto* const types = member("types").as<JsonValue::Array>();
+  for (std::size_t i = 0; types != nullptr && i < std::min(types->size(), names->size()); ++i) {
+    if (is_text((*types)[i]))
+      result_types_.emplace((*result_columns_)[i], *(*types)[i].as<std::string>());
+  }
+  has_keys_ = false;
   return true;
 }
 
@@ -144,7 +169,6 @@ Result<void> JsonRecords::use_keys(std::vector<std::string> keys) {
   for (std::size_t i = 0; i < keys_.size(); ++i) places_.emplace(keys_[i], i);
   values_.resize(keys_.size());
   is_written_.assign(keys_.size(), true);
-  is_json_.assign(keys_.size(), false);
   if (!target_.table.empty()) return plan_insert();
   sql_ = target_.pattern ? target_.pattern->with_only(keys_) : target_.sql;
   return {};
@@ -153,7 +177,7 @@ Result<void> JsonRecords::use_keys(std::vector<std::string> keys) {
 Result<void> JsonRecords::plan_insert() {
   std::vector<std::string> names;
   std::set<std::size_t> taken;
-  key_guards_.resize(keys_.size());
+  key_conversions_.resize(keys_.size());
   for (std::size_t i = 0; i < keys_.size(); ++i) {
     const std::optional<std::size_t> column = columns_.find(keys_[i]);
     if (std::ranges::count(target_.columns.generated, keys_[i]) != 0 ||
@@ -168,8 +192,15 @@ Result<void> JsonRecords::plan_insert() {
     }
     const std::string& name = names.emplace_back(quoted_name(target_.columns.names[*column]));
     if (!taken.insert(*column).second) return refuse_record("Two keys name " + name + ".");
-    is_json_[i] = is_json_column_type(target_.columns.types[*column]);
-    key_guards_[i] = &guards_[*column];
+    // What a column of this type has stored is copied as it is.
+    const auto type = result_types_.find(keys_[i]);
+    const bool is_copy = type != result_types_.end() &&
+                         equal_ignoring_case(type->second, conversions_[*column].type());
+    key_conversions_[i] = is_copy ? nullptr : &conversions_[*column];
+  }
+  for (const std::string& key : target_.columns.required_keys) {
+    if (!target_.accepts_conversions && std::ranges::count(names, quoted_name(key)) == 0)
+      return fail(missing_key(key));
   }
   const std::vector<std::string> places(names.size(), "?");
   sql_ = "INSERT INTO " + quoted_name(target_.table);
@@ -179,32 +210,42 @@ Result<void> JsonRecords::plan_insert() {
   return {};
 }
 
+Result<Value> JsonRecords::decode(std::size_t key) {
+  JsonValue& value = *values_[key];
+  const JsonPointer root;
+  const JsonPointer place = root.at(keys_[key]);
+  ColumnConversion* const column = key_conversions_.empty() ? nullptr : key_conversions_[key];
+  const bool is_json = column != nullptr && is_json_column_type(column->type());
+  if (!is_json && is_nested(value)) {
+    std::string text;
+    append_json(text, value);
+    value = {std::move(text)};
+  }
+  if (column == nullptr) return decode_value(place, value);
+  // A result has the values as they are stored, so its JSON is text already.
+  if (!is_json || !result_columns_) return decode_for_column(place, value, *column);
+  Result<Value> stored = decode_value(place, value);
+  return stored ? column->from_value(std::move(*stored)) : stored;
+}
+
 Result<void> JsonRecords::write_row(std::uint64_t line) {
+  row_.clear();
+  for (std::size_t i = 0; i < keys_.size(); ++i) {
+    if (!is_written_[i]) continue;
+    Result<Value> value = decode(i);
+    if (!value && !key_conversions_.empty() && key_conversions_[i] != nullptr &&
+        key_conversions_[i]->is_undecided()) {
+      undecided_ = key_conversions_[i];
+      undecided_place_ = i;
+    }
+    if (!value) return fail(value);
+    row_.push_back(std::move(*value));
+  }
   if (writer_.count() == 0) {
     chunk_.push_back({.sql = sql_});
     closed_bytes_ += sql_.size();
   }
-  const JsonPointer root;
-  for (std::size_t i = 0; i < keys_.size(); ++i) {
-    if (!is_written_[i]) continue;
-    // A result has the values as they are stored, so its JSON is text already.
-    const bool is_document = is_json_[i] && !result_columns_;
-    if (!is_document && is_nested(*values_[i])) {
-      std::string text;
-      append_json(text, *values_[i]);
-      writer_.put_text(text);
-      continue;
-    }
-    const JsonPointer place = root.at(keys_[i]);
-    const Result<Value> value =
-        is_document ? decode_for_json_column(place, *values_[i], target_.columns.dialect)
-                    : decode_value(place, *values_[i]);
-    if (!value) return fail(value);
-    if (!key_guards_.empty()) {
-      if (auto kept = key_guards_[i]->check(*value); !kept) return kept;
-    }
-    writer_.put(*value);
-  }
+  for (const Value& value : row_) writer_.put(value);
   writer_.end_row();
   chunk_.back().batch.lines.push_back(line);
   ++rows_;

@@ -6,12 +6,13 @@
 #include <optional>
 #include <string>
 #include <unordered_map>
+#include <utility>
 #include <vector>
 
-#include "common/csv/column_guard.hpp"
 #include "common/csv/column_names.hpp"
 #include "common/csv/csv_layout.hpp"
 #include "common/json/json_value.hpp"
+#include "common/values/column_conversion.hpp"
 #include "server/api/ingest/ingest_reader.hpp"
 #include "server/api/ingest/insert_pattern.hpp"
 
@@ -21,7 +22,7 @@ namespace quorate {
 struct RecordTarget {
   std::string table = {};
   CsvTarget columns = {};
-  // Whether the table's columns may round an integer, or make a number of a text.
+  // Whether a value that does not fit its column goes to the database as it is.
   bool accepts_conversions = false;
   std::string sql = {};
   // Without it, all lines for `sql` need the same keys.
@@ -35,6 +36,11 @@ class JsonRecords {
   // Takes an object. For a table, also an array, and the first and last line of a streamed result.
   // Error: malformed_request, whose message does not name the line.
   Result<void> add(JsonValue& value, std::uint64_t line);
+  // Whether add() has failed only because a value has two readings, and has added nothing. Later
+  // lines may decide, through learn_from(). After settle(), that column waits no longer.
+  bool is_undecided() const { return undecided_ != nullptr; }
+  void learn_from(JsonValue& later);
+  void settle() { std::exchange(undecided_, nullptr)->spelling().is_settled = true; }
   // Takes objects for a statement that are rows already. Error: limit_exceeded.
   Result<void> add_batch(RowBatch batch);
   // Fails if a streamed result has begun and not ended.
@@ -56,6 +62,7 @@ class JsonRecords {
   // Makes these the keys of the following rows.
   Result<void> use_keys(std::vector<std::string> keys);
   Result<void> plan_insert();
+  Result<Value> decode(std::size_t key);
   // `values_` has a value for each key.
   Result<void> write_row(std::uint64_t line);
   void close_statement();
@@ -63,9 +70,13 @@ class JsonRecords {
   const RecordTarget target_;
   const ColumnNames columns_;
   const ColumnNames generated_;
-  std::vector<ColumnGuard> guards_;
+  std::vector<ColumnConversion> conversions_;
+  ColumnConversion* undecided_ = nullptr;
+  // The place of its value in an array.
+  std::size_t undecided_place_ = 0;
   // The names of the streamed result that is being read.
   std::optional<std::vector<std::string>> result_columns_;
+  std::unordered_map<std::string, std::string> result_types_;
   std::string skipped_column_;
 
   // The keys of the current statement. A table takes no value for a generated column.
@@ -73,11 +84,11 @@ class JsonRecords {
   std::vector<std::string> keys_;
   std::unordered_map<std::string, std::size_t> places_;
   std::vector<bool> is_written_;
-  std::vector<bool> is_json_;
-  // Empty without a table.
-  std::vector<const ColumnGuard*> key_guards_;
+  // Empty without a table. Null for a value that is copied as it is.
+  std::vector<ColumnConversion*> key_conversions_;
   std::string sql_;
   std::vector<JsonValue*> values_;
+  Row row_;
 
   // The rows of the last statement are in the writer, unless that is empty.
   IngestChunk chunk_;

@@ -1,5 +1,6 @@
 #include "server/api/ingest/ndjson_chunks.hpp"
 
+#include <algorithm>
 #include <utility>
 
 namespace quorate {
@@ -26,18 +27,29 @@ bool NdjsonChunks::is_full() const {
 
 Result<std::optional<IngestChunk>> NdjsonChunks::take() {
   while (!is_full()) {
+    if (records_.is_undecided() &&
+        (input_.is_over() || rows() + held_.size() >= limits_.chunk.rows ||
+         held_bytes_ >= std::min(limits_.chunk.bytes, kCsvSampleBytes)))
+      records_.settle();
+    if (!held_.empty() && !records_.is_undecided()) {
+      if (auto added = add_held_line(); !added) return fail(added);
+      continue;
+    }
     Result<std::optional<std::string_view>> line = input_.take();
     if (!line) {
       // The message has the line already.
       line.error().line = input_.number() + 1;
       return fail(line);
     }
+    if (!*line && input_.is_over() && !held_.empty()) continue;
     if (!*line) break;
     const std::size_t start = (*line)->find_first_not_of(" \t\r");
     if (start == std::string_view::npos) continue;
     if (auto added = add_line(**line, (**line)[start]); !added) return fail(added);
   }
-  if (Result<void> ended = input_.is_over() ? records_.check_end() : Result<void>(); !ended) {
+  if (Result<void> ended =
+          input_.is_over() && held_.empty() ? records_.check_end() : Result<void>();
+      !ended) {
     name_line(ended.error(), input_.number());
     return fail(ended);
   }
@@ -93,8 +105,36 @@ Result<void> NdjsonChunks::add_parameters(std::string_view line) {
 }
 
 Result<void> NdjsonChunks::add_record(std::string_view line) {
+  if (held_.empty()) {
+    Result<void> added = try_record(line, input_.number());
+    if (!records_.is_undecided()) return added;
+  } else {
+    learn_from(line);
+  }
+  held_.push_back({.number = input_.number(), .text = std::string(line)});
+  held_bytes_ += line.size();
+  return {};
+}
+
+void NdjsonChunks::learn_from(std::string_view line) {
+  if (Result<JsonValue> value = read_json(line, limits_.json)) records_.learn_from(*value);
+}
+
+Result<void> NdjsonChunks::add_held_line() {
+  Result<void> added = try_record(held_.front().text, held_.front().number);
+  if (records_.is_undecided()) {
+    for (auto line = held_.begin(); line != held_.end() && records_.is_undecided(); ++line)
+      learn_from(line->text);
+    return {};
+  }
+  held_bytes_ -= held_.front().text.size();
+  held_.pop_front();
+  return added;
+}
+
+Result<void> NdjsonChunks::try_record(std::string_view line, std::uint64_t number) {
   Result<JsonValue> value = read_json(line, limits_.json);
-  Result<void> added = value ? records_.add(*value, input_.number()) : fail(value);
+  Result<void> added = value ? records_.add(*value, number) : fail(value);
   if (added && rows() > limits_.rows.rows) {
     added = fail(ErrorCode::limit_exceeded,
                  "A transaction takes at most " + std::to_string(limits_.rows.rows) + " rows.");
@@ -104,7 +144,7 @@ Result<void> NdjsonChunks::add_record(std::string_view line) {
                  "The keys change more than " + std::to_string(limits_.statements) +
                      " times in one transaction. Give rows_per_transaction a number.");
   }
-  if (!added) name_line(added.error(), input_.number());
+  if (!added) name_line(added.error(), number);
   return added;
 }
 

@@ -1,6 +1,7 @@
 // Reads an upload whose lines are JSON.
 #pragma once
 
+#include <deque>
 #include <memory>
 
 #include "server/api/ingest/ingest_reader.hpp"
@@ -25,7 +26,7 @@ class NdjsonChunks final : public IngestReader {
   NdjsonChunks(std::unique_ptr<UploadText> text, RecordTarget target, const Limits& limits);
 
   Result<std::optional<IngestChunk>> take() override;
-  bool is_over() const override { return input_.is_over() && rows() == 0; }
+  bool is_over() const override { return input_.is_over() && rows() == 0 && held_.empty(); }
   bool is_ready() override { return input_.is_ready(); }
   boost::asio::awaitable<Result<void>> read() override;
   std::optional<std::vector<std::string>> notes() const override;
@@ -42,6 +43,10 @@ class NdjsonChunks final : public IngestReader {
   Result<void> add_flat_object(std::string_view line);
   Result<void> pass_flat_objects(ParameterRows rows);
   Result<void> add_record(std::string_view line);
+  // Leaves the line to the caller if records_.is_undecided().
+  Result<void> try_record(std::string_view line, std::uint64_t number);
+  void learn_from(std::string_view line);
+  Result<void> add_held_line();
 
   const std::unique_ptr<UploadText> text_;
   LineReader input_;
@@ -52,6 +57,13 @@ class NdjsonChunks final : public IngestReader {
   // Line numbers of the rows in the builder.
   std::vector<std::uint64_t> lines_;
   JsonRecords records_;
+  // From a line with a value that has two readings, up to one that decides, or a chunk's worth.
+  struct HeldLine {
+    std::uint64_t number = 0;
+    std::string text;
+  };
+  std::deque<HeldLine> held_;
+  std::size_t held_bytes_ = 0;
 };
 
 }  // namespace quorate

@@ -128,6 +128,7 @@ HandlerResult run_query(const DatabaseAccess& access, QueryRequest& request, Int
   Result<QueryResponse> answer =
       co_await query_database(access, std::move(request.query), std::move(options));
   if (!answer) co_return fail(answer);
+  if (auto whole = check_complete(request, answer->result); !whole) co_return fail(whole);
   std::vector<QueryResult*> results{&answer->result};
   for (QueryResult& other : answer->result.others) results.push_back(&other);
   std::size_t bytes = 0;

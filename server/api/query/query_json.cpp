@@ -64,6 +64,11 @@ Result<std::vector<Query>> decode_queries(const JsonPointer& place, JsonValue& v
   return queries;
 }
 
+// The query has been decoded.
+bool has_max_rows(JsonValue& query) {
+  return std::ranges::count(*query.as<JsonValue::Object>(), "max_rows", &JsonMember::name) != 0;
+}
+
 // Decodes a field of the body, like decode_query_field().
 bool decode_field(const JsonPointer& place, JsonMember& member, const CoreLimits& limits,
                   QueryRequest& request, std::optional<Error>& error) {
@@ -72,6 +77,8 @@ bool decode_field(const JsonPointer& place, JsonMember& member, const CoreLimits
   if (member.name == "queries") {
     request.is_list = true;
     store(decode_queries(place, value, limits), request.query.others, error);
+    for (std::size_t i = 0; i < request.query.others.size(); ++i)
+      request.may_be_cut.push_back(has_max_rows((*value.as<JsonValue::Array>())[i]));
   } else if (member.name == "consistency") {
     store(expect_consistency(place, value), request.consistency, error);
   } else if (member.name == "min_index") {
@@ -140,11 +147,24 @@ Result<QueryRequest> decode_query(JsonValue& body, const CoreLimits& limits) {
     request.query.max_rows = queries.front().max_rows;
     queries.erase(queries.begin());
   }
+  if (!request.is_list) request.may_be_cut = {has_max_rows(body)};
   if (request.query.sql.empty()) return malformed(root, "needs the field \"sql\".");
   if (!request.node.empty() && request.consistency != ReadConsistency::local) {
     return malformed(root.at("node"), "can only be given with \"consistency\": \"local\".");
   }
   return request;
+}
+
+Result<void> check_complete(const QueryRequest& request, const QueryResult& result) {
+  for (std::size_t i = 0; i < request.may_be_cut.size() && i <= result.others.size(); ++i) {
+    const QueryResult& each = i == 0 ? result : result.others[i - 1];
+    if (!each.truncated || request.may_be_cut[i]) continue;
+    return fail(ErrorCode::result_too_large,
+                "The result has more than " + std::to_string(each.rows.size()) +
+                    " rows. Stream it with Accept: application/x-ndjson, or send max_rows for its "
+                    "first rows.");
+  }
+  return {};
 }
 
 Result<JsonValue> query_parameters_as_json(const std::vector<QueryParameter>& parameters,

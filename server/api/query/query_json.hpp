@@ -25,10 +25,15 @@ struct QueryRequest {
   std::string node = {};
   RowShape shape = RowShape::arrays;
   std::chrono::milliseconds timeout;
+  // For each query, whether the client has sent max_rows.
+  std::vector<bool> may_be_cut = {};
 };
 
 // Errors: malformed_request, limit_exceeded.
 Result<QueryRequest> decode_query(JsonValue& body, const CoreLimits& limits);
+
+// Returns result_too_large if a result lacks rows although the client has not asked for that.
+Result<void> check_complete(const QueryRequest& request, const QueryResult& result);
 
 // Converts the query parameters of a URL to the body of the equivalent POST request. Skips
 // "integers" and "formulas", which are never part of a body. Errors: those of read_json() for

@@ -88,8 +88,8 @@ class CsvFormat : public ResultFormat {
     writer_.append_line(out, cells_);
   }
 
-  void end(std::string&, std::uint64_t, bool) override {}
-  void failure(std::string&, const std::string&) override {}
+  void end(std::string& out, std::uint64_t, bool) override { writer_.finish(out); }
+  void failure(std::string& out, const std::string&) override { writer_.finish(out); }
 
  private:
   CsvWriter writer_;

@@ -27,7 +27,7 @@ Result<KeyedRequest> KeyedRequest::of(const HttpRequest& request) {
   KeyedRequest keyed;
   keyed.is_of_http_ = true;
   if (const std::optional<std::string>& key = *sent)
-    keyed.key_ = request.context.user + '\n' + *key;
+    keyed.key_ = request.context.account() + '\n' + *key;
   return keyed;
 }
 

@@ -19,7 +19,7 @@ std::string seal_of(std::string_view text) {
 
 // A user's name cannot contain the separator that sets other databases apart from `main`.
 std::string owner_of(const DatabaseAccess& access, const HttpRequest& request) {
-  return request.context.user + database_suffix(std::string(1, '\0'), access.id) + '\n';
+  return request.context.account() + database_suffix(std::string(1, '\0'), access.id) + '\n';
 }
 
 // A process that has just started does not know its cluster yet.

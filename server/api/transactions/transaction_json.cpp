@@ -183,8 +183,7 @@ Result<InteractiveRequest> decode_interactive(JsonValue& body, const CoreLimits&
       (request.state.empty() || request.commits || !request.statements.empty()))
     return malformed(root.at("rollback"),
                      "must be sent with a state, and without statements or a commit.");
-  request.is_concurrent =
-      is_concurrent.value_or(false);
+  request.is_concurrent = is_concurrent.value_or(false);
   if (request.is_concurrent && !request.state.empty())
     return malformed(root.at("concurrent"), "must be sent with the first statements.");
   const bool ends = request.commits || request.rolls_back;

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "core/coordinator/table_renames.hpp"
 #include "core/data/series.hpp"
 #include "core/util/random_number.hpp"
 #include "server/api/handler_tools.hpp"
@@ -191,7 +192,9 @@ void TransactionStream::begin_waiting() {
     const std::uint64_t number = waiting_.next();
     // After a series, no earlier line is in the core's queue.
     if (number - first_ >= most_at_once() && !pending_[number - first_ - 1].outcome) return;
+    if (renaming_ >= first_ && !pending_[renaming_ - first_].outcome) return;
     TransactionRequest request = waiting_.take();
+    if (renames_tables(request.transaction)) renaming_ = number;
     const Deadline deadline = deadline_after(request.timeout);
     for (std::size_t i = 0, count = transactions_in(request.transaction); i < count; ++i) {
       Pending& pending = pending_[number + i - first_];

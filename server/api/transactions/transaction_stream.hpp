@@ -75,6 +75,8 @@ class TransactionStream final : public BodyStream {
   std::deque<Pending> pending_;
   WaitingLines waiting_;
   std::uint64_t first_ = 1;
+  // The last line that renames a table. It enters the sequence late, so the next ones wait for it.
+  std::uint64_t renaming_ = 0;
   std::size_t pending_bytes_ = 0;
   // How many may be pending. Nobody knows in advance how long they take or how much they return,
   // so it starts small.

@@ -7,8 +7,8 @@
 #include "core/storage/file.hpp"
 #include "core/storage/space_reserve.hpp"
 #include "core/util/random_number.hpp"
-#include "server/backup/format/timeline_claim.hpp"
 #include "server/backup/restoring/database_rebuilder.hpp"
+#include "server/backup/restoring/later_revocations.hpp"
 #include "server/cluster/database_files.hpp"
 #include "server/cluster/node_databases.hpp"
 
@@ -35,10 +35,29 @@ Result<RestoredNode> rebuild_chosen(BackupReader& reader, const BackupPoint& poi
       .further_databases = chosen.size() - 1};
 }
 
+// Returns RestoredNode::revocations.
+std::string revoke_as_later(BackupReader& reader, Index index, Catalog& catalog) {
+  const Result<BackupPoint> end = find_point(reader, {});
+  if (end && end->index <= index) return {};
+  const Result<Catalog> latest = end ? read_catalog_at(reader, end->index) : fail(end);
+  if (!latest || !latest->knows_cluster() || !catalog.knows_cluster())
+    return "The backup does not tell which logins were revoked after that point. Revoke them "
+           "again.\n";
+  const Revocations revoked = later_revocations(catalog, *latest);
+  if (revoked.texts.empty()) return {};
+  ClusterRecord cluster = catalog.cluster();
+  cluster.accounts.apply(revoked.change);
+  catalog.set_cluster(std::move(cluster));
+  std::string lines = "These were revoked or changed after that point, and do not come back:\n";
+  for (const std::string& text : revoked.texts) lines += "  " + text + "\n";
+  return lines + "If no admin is left, start the server with --admin-token-file.\n";
+}
+
 Result<RestoredNode> restore_cluster(BackupReader& reader, const BackupPoint& point, bool wants_all,
                                      const NodeConfig& node) {
   Result<Catalog> read = read_catalog_at(reader, point.index);
   if (!read && (wants_all || !is_lost(read.error()))) return fail(read);
+  const std::string revocations = read ? revoke_as_later(reader, point.index, *read) : "";
   if (read && !wants_all) read->drop_databases();
   RestoredCluster cluster(read.value_or(Catalog()));
   Result<RestoredNode> restored =
@@ -47,6 +66,7 @@ Result<RestoredNode> restore_cluster(BackupReader& reader, const BackupPoint& po
   if (!restored) return restored;
   if (auto begun = cluster.begin(node, point.index); !begun) return fail(begun);
   restored->cluster_id = cluster.id();
+  restored->revocations = revocations;
   if (!read) {
     restored->damage =
         "The backup has no catalog for that point. The users and settings are those "

@@ -24,6 +24,8 @@ struct RestoredNode {
   std::string damage = {};
   // How many databases besides `main` were restored.
   std::size_t further_databases = 0;
+  // Lines for the user about logins that were revoked after that index; usually empty.
+  std::string revocations = {};
 };
 
 // Returns the node that a restore makes in a directory of its own.

@@ -174,9 +174,7 @@ Result<void> OwnTimeline::claim(const std::string& name, FileStamps stamps,
   for (const auto& [instance, stamp] : stamps_) stamps[instance] = stamp;
   // A write that fails may have happened.
   fit_term_ = 0;
-  const TimelineClaim own{.process = process_,
-                          .term = status.term,
-                          .stamps = std::move(stamps)};
+  const TimelineClaim own{.process = process_, .term = status.term, .stamps = std::move(stamps)};
   if (auto written = write_claim(store_, name, own); !written) return written;
   if (std::exchange(name_, name) != name) has_begun_ = false;
   waiting_since_ms_ = 0;

@@ -55,6 +55,7 @@ Digest key_of(const LiveDefinition& definition) {
   value_bytes::put_text(text, request.node);
   value_bytes::put_number(text, static_cast<std::uint64_t>(request.timeout.count()));
   value_bytes::put_number(text, request.query.others.size());
+  for (const bool may_be_cut : request.may_be_cut) text += static_cast<char>(may_be_cut);
   put_live_query(text, request.query);
   for (const Query& other : request.query.others) put_live_query(text, other);
   if (const SharedValue<Rights>& rights = definition.rights) {
@@ -71,6 +72,7 @@ Digest key_of(const LiveDefinition& definition) {
 Result<std::shared_ptr<const LiveResult>> make_live_result(const LiveDefinition& definition,
                                                            const QueryResponse& response,
                                                            SubscriberMemory& memory) {
+  if (auto whole = check_complete(definition.request, response.result); !whole) return fail(whole);
   const std::size_t most_bytes = memory.limit() / 4;
   std::string out = R"(data: {"type":"result",)";
   if (definition.request.is_list) out += R"("results":[{)";

@@ -168,8 +168,7 @@ HandlerResult put_webhook(const ServedDatabase& served, const HttpRequest& reque
     co_return fail(ErrorCode::limit_exceeded,
                    "There are " + std::to_string(kMaxWebhooks) + " webhooks. Delete one first.");
   }
-  const Webhook webhook =
-      changed_webhook(before, *wanted, page->through);
+  const Webhook webhook = changed_webhook(before, *wanted, page->through);
   const FeedPosition position = webhook.run == before.run
                                     ? known_state(*served.webhooks, *page, before).progress.position
                                     : webhook.start;

@@ -144,7 +144,7 @@ TEST_CASE("sqlite: what a reader may see, and may not do") {
                 "CREATE VIRTUAL TABLE ft USING fts5(x)", "INSERT INTO ft VALUES ('one word')"});
   for (const char* sql : {"SELECT * FROM rt WHERE a > -1", "SELECT * FROM ft WHERE ft MATCH 'word'",
                           "SELECT sum(pgsize) FROM dbstat", "PRAGMA page_count",
-                          "PRAGMA table_info(ft)", "SELECT datetime('now'), random(), changes()",
+                          "PRAGMA table_info(ft)", "SELECT datetime('now'), random()",
                           "EXPLAIN SELECT 1", "WITH x AS (SELECT 1) SELECT * FROM x"}) {
     INFO(std::string(sql));
     const Result<QueryResult> result = engine.query(sql);

@@ -16,10 +16,17 @@ Result<ImportTarget> find_import_target(ApiClient& server, const std::string& ta
     return target;
   }
   if (!answer) return fail(answer);
+  std::vector<ColumnDescription> columns;
   for (const JsonTree& column : (*answer)["columns"]) {
-    target.columns.add_column(column.value("name", ""), column.value("type", ""),
-                              column.value("generated", false));
+    const JsonTree initial = column.value("default", JsonTree());
+    columns.push_back({.name = column.value("name", ""),
+                       .type = column.value("type", ""),
+                       .not_null = column.value("not_null", false),
+                       .default_sql = initial.is_string() ? initial.get<std::string>() : "NULL",
+                       .key_position = column.value("primary_key", 0),
+                       .generated = column.value("generated", false)});
   }
+  target.columns = CsvTarget::of(columns, target.columns.dialect);
   target.is_view = answer->value("kind", "") == "view";
   if (target.is_view) return target;
   const Result<JsonTree> counted = server.send(

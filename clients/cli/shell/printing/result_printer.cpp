@@ -61,21 +61,17 @@ ResultPrinter::ResultPrinter(ShellOutput& output, const PrintOptions& options,
                              const JsonTree& columns)
     : output_(output),
       options_(options),
-      csv_(
-          {.line_end = options_.row_separator,
-           .escapes_formulas = options.escapes_formulas && !output.is_terminal(),
-           .separator = options.format == PrintFormat::csv ? separator_of(options).front() : ','}) {
+      csv_({.line_end = options_.row_separator,
+            .escapes_formulas = options.escapes_formulas && !output.is_terminal(),
+            .separator = options.format == PrintFormat::csv ? separator_of(options).front() : ',',
+            .has_header = options.has_headers.value_or(true)}) {
   std::size_t widest = 0;
   for (const JsonTree& column : columns) {
     table_.columns.push_back(on_one_line(column.get<std::string>()));
     widest = std::max(widest, width_of(table_.columns.back()));
   }
-  if (options_.format == PrintFormat::csv) {
-    // The writer takes its first line for the header.
-    const bool has_headers = options_.has_headers.value_or(true);
-    append_csv_line(has_headers ? columns : JsonTree::array({nullptr}));
-    if (!has_headers) text_.clear();
-  }
+  if (options_.format == PrintFormat::csv && options_.has_headers.value_or(true))
+    append_csv_line(columns);
   if (is_separated(options_.format) && options_.has_headers.value_or(false)) header_ = columns;
   if (options_.format == PrintFormat::line) {
     for (const std::string& name : table_.columns)
@@ -119,6 +115,7 @@ bool ResultPrinter::add(const JsonTree& row) {
 Result<void> ResultPrinter::finish() {
   if (is_aligned(options_.format)) text_ = draw_aligned();
   if (options_.format == PrintFormat::json) text_ += rows_ == 0 ? "]\n" : "\n]\n";
+  csv_.finish(text_);
   output_.write(text_);
   Result<void> ended = output_.end_result();
   if (const std::size_t formulas = csv_.escaped(); ended && formulas != 0) {

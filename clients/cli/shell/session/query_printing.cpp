@@ -6,6 +6,13 @@
 namespace quorate {
 namespace {
 
+JsonTree shown_names(const JsonTree& columns) {
+  JsonTree names = JsonTree::array();
+  for (const JsonTree& name : columns)
+    names.push_back(name_before_filling(name.get<std::string>()));
+  return names;
+}
+
 Result<void> print_whole(ShellSession& session, const std::string& sql, const SqlScan& scan,
                          bool counts_rows) {
   Result<JsonTree> answer = session.server.send("POST", "/v1/query", {{"sql", sql}});
@@ -16,10 +23,7 @@ Result<void> print_whole(ShellSession& session, const std::string& sql, const Sq
   if (!answer) return fail(answer);
   const bool is_plan = scan.words.size() > 2 && scan.words[1] == "QUERY" && scan.words[2] == "PLAN";
   if (is_plan && is_table) return print_text(session, draw_plan((*answer)["rows"]));
-  Result<void> printed = print_result(session, *answer, counts_rows);
-  if (!printed || !answer->value("truncated", false)) return printed;
-  return fail(ErrorCode::result_too_large,
-              "These are not all rows. Use LIMIT and OFFSET." + advice);
+  return print_result(session, *answer, counts_rows);
 }
 
 }  // namespace
@@ -30,7 +34,7 @@ Result<void> print_query(ShellSession& session, const std::string& sql, const Sq
   std::optional<ResultPrinter> printer;
   Result<void> streamed = session.server.stream_query(sql, [&](const JsonTree& line) {
     if (line.is_array()) return printer->add(line);
-    printer.emplace(session.output, session.print, line["columns"]);
+    printer.emplace(session.output, session.print, shown_names(line["columns"]));
     return true;
   });
   if (streamed) return printer->finish();
@@ -47,7 +51,7 @@ Result<void> print_query(ShellSession& session, const std::string& sql, const Sq
 }
 
 Result<void> print_result(ShellSession& session, const JsonTree& result, bool counts_rows) {
-  ResultPrinter printer(session.output, session.print, result["columns"]);
+  ResultPrinter printer(session.output, session.print, shown_names(result["columns"]));
   for (const JsonTree& row : result["rows"]) {
     if (!printer.add(row)) break;
   }

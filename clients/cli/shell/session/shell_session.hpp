@@ -8,6 +8,7 @@
 #include "clients/cli/shell/printing/result_printer.hpp"
 #include "clients/cli/shell/printing/shell_output.hpp"
 #include "clients/cpp/api_client.hpp"
+#include "core/sql/session_counters.hpp"
 #include "core/sql/sql_lexer.hpp"
 
 namespace quorate {
@@ -23,6 +24,7 @@ struct ShellSession {
   ShellOutput output = {};
   PrintOptions print = {};
   bool has_timer = false;
+  SessionCounters counters = {};
   // Set by .exit, which ends all shells.
   std::optional<int> exit_status = {};
   // Asks the user at a terminal, and returns true for yes.

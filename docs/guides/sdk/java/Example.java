@@ -144,7 +144,7 @@ public final class Example {
         System.out.println("first deposit " + (deposit(30, 1) != null ? "done" : "refused"));
         deposit(30, 1);  // that was the former version
         Map<String, Object> patched = onSomeNode(node -> new TablesApi(node)
-            .patchRow("account", "1", Map.of("rate", 0.75), "\"2\"", null, null, null, null, null));
+            .patchRow("account", "1", Map.of("rate", 0.75), "\"2\"", null, null, null, null, null, null));
         System.out.println("patched to version " + patched.get("version"));
         QueryRequest all = new QueryRequest().sql("SELECT id, owner, balance, rate, photo FROM account ORDER BY id");
         for (Object row : read(all).getRows()) System.out.println(row);

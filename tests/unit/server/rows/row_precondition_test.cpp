@@ -27,6 +27,9 @@ TEST_CASE("If-Match names one version, or any") {
   CHECK(read("if-match", " \"-3\" ")->version == Value(std::int64_t{-3}));
   // What nginx makes of "3" when it compresses the response.
   CHECK(read("If-Match", "W/\"3\"")->version == Value(std::int64_t{3}));
+  CHECK(read("If-Match", "\"-3\"")->is_bare_version());
+  CHECK(read("If-Match", "\"-3-9f\"")->version == Value(std::int64_t{-3}));
+  CHECK_FALSE(read("If-Match", "\"3-9f\"")->is_bare_version());
   CHECK(read("If-Match", "*")->kind == Kind::any_version);
   // Well-formed tags that this server never issues match nothing.
   for (const char* const other :
@@ -58,8 +61,7 @@ TEST_CASE("a change without a precondition, or with two, is refused") {
 }
 
 TEST_CASE("a row is not modified if the client names its tag, weak or among others") {
-  const auto tag = entity_tag(std::int64_t{3});
-  CHECK(tag == "\"3\"");
+  const std::string tag = "\"3\"";
   for (const char* const known : {"\"3\"", "W/\"3\"", "\"1\", \"3\"", "*"}) {
     CAPTURE(known);
     CHECK(is_not_modified(request({{"If-None-Match", known}}), tag));
@@ -69,8 +71,6 @@ TEST_CASE("a row is not modified if the client names its tag, weak or among othe
     CHECK_FALSE(is_not_modified(request({{"If-None-Match", other}}), tag));
   }
   CHECK_FALSE(is_not_modified(request({}), tag));
-  CHECK_FALSE(entity_tag(std::string("3")).has_value());
-  CHECK_FALSE(is_not_modified(request({{"If-None-Match", "\"3\""}}), entity_tag(Null{})));
 }
 
 }  // namespace quorate

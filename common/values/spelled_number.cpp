@@ -1,4 +1,4 @@
-#include "common/csv/csv_number.hpp"
+#include "common/values/spelled_number.hpp"
 
 #include <algorithm>
 #include <array>
@@ -28,7 +28,7 @@ bool take_prefix(std::string_view& text, std::string_view prefix) {
 
 // Appends the groups that follow the first one. They have three digits, or in India two before the
 // last one.
-bool take_groups(std::string_view& text, std::string_view first, char mark, CsvNumber& number) {
+bool take_groups(std::string_view& text, std::string_view first, char mark, SpelledNumber& number) {
   if (text.empty() || text.front() == mark) return true;
   const std::array<std::string_view, 7> separators{
       mark == '.' ? "," : ".", " ", "'", "\u00A0", "\u202F", "\u2009", "\u2019"};
@@ -62,6 +62,8 @@ std::string significant_digits(std::string_view number) {
   return digits;
 }
 
+}  // namespace
+
 bool survives_as_double(const std::string& plain) {
   if (plain.size() <= kSafeDigits && !plain.contains('e')) return true;
   double value = 0;
@@ -76,10 +78,8 @@ bool survives_as_double(const std::string& plain) {
   return significant_digits({again.data(), written.ptr}) == digits;
 }
 
-}  // namespace
-
-std::optional<CsvNumber> read_csv_number(std::string_view text, char decimal_mark) {
-  CsvNumber number;
+std::optional<SpelledNumber> read_spelled_number(std::string_view text, char decimal_mark) {
+  SpelledNumber number;
   if (take_prefix(text, "-") || take_prefix(text, "\u2212"))
     number.plain = "-";
   else if (take_prefix(text, "+"))
@@ -118,9 +118,9 @@ std::optional<CsvNumber> read_csv_number(std::string_view text, char decimal_mar
   return number;
 }
 
-bool is_csv_number(std::string_view text) {
+bool is_spelled_number(std::string_view text) {
   text = trim_blanks(text);
-  return read_csv_number(text, '.') || read_csv_number(text, ',');
+  return read_spelled_number(text, '.') || read_spelled_number(text, ',');
 }
 
 bool is_short_integer(std::string_view text) {

@@ -7,7 +7,7 @@
 
 namespace quorate {
 
-struct CsvNumber {
+struct SpelledNumber {
   // With a decimal point and without separators. If the number is exact, this is valid JSON.
   std::string plain;
   bool is_integer = true;
@@ -21,13 +21,16 @@ struct CsvNumber {
 };
 
 // Returns nullopt if the text is no number with this decimal mark, '.' or ','.
-std::optional<CsvNumber> read_csv_number(std::string_view text, char decimal_mark);
+std::optional<SpelledNumber> read_spelled_number(std::string_view text, char decimal_mark);
+
+// Whether a double has all significant digits of SpelledNumber::plain.
+bool survives_as_double(const std::string& plain);
 
 // Returns true if it is a number with either mark.
-bool is_csv_number(std::string_view text);
+bool is_spelled_number(std::string_view text);
 
 // Returns true for an infinity as exports write it.
-inline bool is_csv_infinity(std::string_view text) {
+inline bool is_spelled_infinity(std::string_view text) {
   return text == "Infinity" || text == "-Infinity";
 }
 

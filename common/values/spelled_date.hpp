@@ -1,0 +1,18 @@
+// Reads dates as people and spreadsheets write them, with or without a time.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace quorate {
+
+enum class DateOrder : std::uint8_t { day_first, month_first };
+
+// Returns the date in a form that SQLite's date functions read, such as 2024-01-31 14:05. A text
+// that has such a form is unchanged. The order matters only if day and month are numbers before the
+// year. Returns nullopt if there is no such date, or if the year does not have four digits.
+std::optional<std::string> read_spelled_date(std::string_view text, DateOrder order);
+
+}  // namespace quorate
