@@ -45,15 +45,16 @@ function TableRights({ rights, tables, onChange }) {
 // `user` is null for a new one.
 function UserDialog({ user, isFirst, tables, onClose, onDone }) {
   const [name, setName] = useState(user?.name ?? "");
-  const [role, setRole] = useState(user?.role ?? (isFirst ? "admin" : "read"));
+  const [role, setRole] = useState(user?.role ?? (isFirst ? "admin" : "none"));
   const [password, setPassword] = useState("");
   const [rights, setRights] = useState(Object.entries(user?.tables ?? {}));
   const [roles, setRoles] = useState(Object.entries(user?.databases ?? {}));
   const save = async (signal) => {
-    const json = { role, tables: Object.fromEntries(rights), limits: user?.limits, password: password || undefined };
-    // Servers of release 0.3 refuse the field.
-    if (user?.databases || roles.length > 0) json.databases = Object.fromEntries(roles);
-    await request("PUT", `/v1/users/${encodeURIComponent(name)}`, { json, signal });
+    const json = {
+      role, tables: Object.fromEntries(rights), databases: Object.fromEntries(roles), password: password || undefined,
+    };
+    const headers = user ? { "If-Match": user.etag } : { "If-None-Match": "*" };
+    await request("PUT", `/v1/users/${encodeURIComponent(name)}`, { json, headers, signal });
     await onDone({ name, password });
   };
   const passwordLabel = user?.has_password ? "New password (empty: keep the present one)"

@@ -62,10 +62,9 @@ export function RenameTable({ session, table, tables, onClose, onAltered }) {
     <${FormDialog} title=${`Rename ${table.name}`} action="Rename" isReady=${isReady} onSubmit=${rename}
                    onClose=${onClose}>
       <${TextField} label="New name" value=${typed} onChange=${setTyped} />
-      <p>Its indexes, triggers, views and foreign keys follow.</p>
+      <p>Its indexes, triggers, views, foreign keys, permissions and history follow.</p>
       ${!session.isPostgres && html`
-        <div class="message is-warning">
-          Permissions for single tables, the history's settings and webhooks keep the old name. Change them too.</div>`}
+        <div class="message is-warning">Webhooks and feeds keep the old name. Change them too.</div>`}
       <${VirtualUsers} session=${session} table=${table} tables=${tables} />
       <${Statements} statements=${isReady ? [sql] : []} />
     <//>`;
@@ -141,7 +140,7 @@ async function readAltered(table, column, condition, signal) {
 async function writeGuarded(guards, statements, signal) {
   try {
     const checks = guards.map((guard) => ({ ...guard, expect_rows: 1 }));
-    await writeStatements([...checks, ...statements.map((sql) => ({ sql }))], signal);
+    await writeStatements([...checks, ...statements.map((sql) => ({ sql, allow_no_rows: true }))], signal);
   } catch (error) {
     if (/** @type {{code?: string}} */ (error).code !== "row_count_mismatch") throw error;
     throw new Problem({
@@ -192,7 +191,7 @@ export function ChangeColumn({ session, table, tables, column, onClose, onAltere
         <${CheckField} label="Required (NOT NULL)" checked=${wanted.isRequired} onChange=${set("isRequired")} />`}
       ${altered?.count > 0 && html`
         <div class="message is-warning">
-          <p>${wanted.type} would change ${plural(altered.count, "value")} for good, such as${" "}
+          <p>${wanted.type} would change or not fit ${plural(altered.count, "value")}, such as${" "}
             <code><${Value} value=${altered.example} /></code>.</p>
           <${CheckField} label="Convert anyway" checked=${acceptedType === wanted.type}
                          onChange=${(/** @type {boolean} */ isOn) => setAcceptedType(isOn ? wanted.type : null)} />

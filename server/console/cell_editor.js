@@ -1,17 +1,19 @@
 // Changes one value in its cell. The change is only made to the row as the user has seen it.
 import { useLayoutEffect, useRef, useState } from "./preact_hooks.js";
-import { Problem, write } from "./api.js";
+import { Problem, write, writeStatements } from "./api.js";
 import { fieldOf, readField } from "./field_values.js";
 import { FieldInput } from "./fields.js";
 import { isRowConflict } from "./owner.js";
 import { readRowIfThere } from "./row_editor.js";
 import { RowPicker } from "./row_picker.js";
+import { withKeysOf } from "./row_query.js";
+import { isCounter } from "./schema.js";
 import { html, reveal, useAction } from "./ui.js";
 import { useUnsavedWork } from "./unsaved_work.js";
-import { isSame, valueText } from "./values.js";
+import { isSame, quoted, valueText } from "./values.js";
 
 /**
- * @import { Column, Row } from "./schema.js"
+ * @import { Column, Row, Table } from "./schema.js"
  * @import { Field } from "./field_values.js"
  */
 
@@ -28,12 +30,22 @@ function conflict(seen, now) {
   });
 }
 
+/** @type {(table: Table, row: Row, name: string, value: unknown, signal: AbortSignal) => Promise<unknown>} */
+function correctCounter(table, row, name, value, signal) {
+  if (!Number.isInteger(value))
+    throw new Problem({ title: `The value for ${name} is not valid`, detail: "A counter is a whole number." });
+  const where = withKeysOf(table, [row]);
+  const sql = `UPDATE ${quoted(table.name)} SET ${quoted(name)} = ?
+               WHERE ${where.sql} AND ${quoted(name)} IS NOT DISTINCT FROM ?`;
+  return writeStatements([{ sql, params: [value, ...(where.params ?? []), row[name]] }], signal);
+}
+
 /**
  * `onClose` returns the focus to the cell; after `onLeave`, it is elsewhere already.
- * @param {{path: string, row: Row, column: Column, isPostgres: boolean, onClose: () => void, onLeave: () => void,
- *          onChanged: () => void, onProblem: (problem: unknown) => void}} properties
+ * @param {{table: Table, path: string, row: Row, column: Column, isPostgres: boolean, onClose: () => void,
+ *          onLeave: () => void, onChanged: () => void, onProblem: (problem: unknown) => void}} properties
  */
-export function CellEditor({ path, row, column, isPostgres, onClose, onLeave, onChanged, onProblem }) {
+export function CellEditor({ table, path, row, column, isPostgres, onClose, onLeave, onChanged, onProblem }) {
   const { name } = column;
   const form = useRef(null);
   // The row that the last conflict has told the user about.
@@ -64,11 +76,11 @@ export function CellEditor({ path, row, column, isPostgres, onClose, onLeave, on
     let read = await readRowIfThere(path, signal);
     if (read && isSame(read.row, seen)) {
       try {
-        // A row whose version is NULL has no ETag.
-        await write("PATCH", path, { json: { [name]: value }, headers: { "If-Match": read.version ?? "*" }, signal });
+        if (isCounter(table, name) && typeof value !== "string") await correctCounter(table, seen, name, value, signal);
+        else await write("PATCH", path, { json: { [name]: value }, headers: { "If-Match": read.version }, signal });
         return;
       } catch (error) {
-        if (!isRowConflict(error)) throw error;
+        if (!isRowConflict(error) && /** @type {{code?: string}} */ (error).code !== "version_conflict") throw error;
         read = await readRowIfThere(path, signal);
       }
     }

@@ -1,6 +1,7 @@
 // The statements that change a column. SQLite's ALTER COLUMN replaces the column's whole definition, so this edits the
 // stored text of the column and repeats every other clause as it stands.
 import { Problem, readQuery } from "./api.js";
+import { isNumeric } from "./field_values.js";
 import { folded, termsOf, unquoted } from "./sql_tokens.js";
 import { quoted } from "./values.js";
 
@@ -14,6 +15,12 @@ import { quoted } from "./values.js";
 
 const CONSTRAINT = /^(constraint|primary|not|null|unique|check|default|collate|references|generated|as|deferrable)$/i;
 const LITERAL = /^([-+]?\.?\d[\w.]*|x?'.*'|null|true|false|current_(date|time|timestamp))$/is;
+// As in docs/reference/values.md.
+const TRUTHS = "'true', 'yes', 't', 'y'";
+const BOOLEANS = `${TRUTHS}, 'false', 'no', 'f', 'n'`;
+
+/** @type {(name: string, words: string) => string} */
+const isOneOf = (name, words) => `lower(trim(${name})) IN (${words})`;
 
 /** @type {(detail: string) => Error} */
 const refuse = (detail) => new Problem({ title: "The column cannot be changed like this", detail });
@@ -124,18 +131,21 @@ export function changeSql(isPostgres, table, column, stored, wanted) {
   const isRedefined =
     wanted.type !== present.type || wanted.initial !== present.initial || wanted.isRequired !== present.isRequired;
   const actions = [];
+  const name = quoted(column.name);
+  const words = !isPostgres && wanted.type !== present.type && folded(wanted.type) === "boolean"
+    ? [`UPDATE ${quoted(table.name)} SET ${name} = ${isOneOf(name, TRUTHS)} WHERE ${isOneOf(name, BOOLEANS)}`] : [];
   if (isPostgres) actions.push(...postgresActions(present, wanted, stored));
   else if (isRedefined) {
     const definition = editedColumn(findClauses(stored ?? "", table, column), present, wanted);
     actions.push(`ALTER COLUMN ${quoted(column.name)} TO ${definition}`);
   }
   if (wanted.name !== present.name) actions.push(`RENAME COLUMN ${quoted(column.name)} TO ${quoted(wanted.name)}`);
-  return actions.map((action) => `ALTER TABLE ${quoted(table.name)} ${action}`);
+  return [...words, ...actions.map((action) => `ALTER TABLE ${quoted(table.name)} ${action}`)];
 }
 
 /**
  * A condition for the rows whose value would not be the same after a conversion to `type` and back, such as '007' in an
- * INTEGER column. Null if that type converts nothing.
+ * INTEGER column, or would not have that type. Null if that type converts nothing.
  * @type {(isPostgres: boolean, column: Column, type: string) => string | null}
  */
 export function alteredValues(isPostgres, column, type) {
@@ -144,7 +154,12 @@ export function alteredValues(isPostgres, column, type) {
   if (isPostgres) return `CAST(CAST(${name} AS ${type}) AS ${column.type})::text <> ${name}::text`;
   if (folded(type) === "blob") return null;
   if (folded(type) === "text") return `typeof(${name}) = 'real' AND CAST(CAST(${name} AS TEXT) AS REAL) <> ${name}`;
-  // The first comparison converts as a numeric column would, and so holds only for text that is a number.
-  return `typeof(${name}) = 'text' AND CAST(${name} AS NUMERIC) = ${name} AND ` +
+  if (folded(type) === "boolean") return `NOT ${isOneOf(name, `${BOOLEANS}, '0', '1'`)}`;
+  // This comparison converts as a numeric column would, and so holds only for text that is a number.
+  const isNumber = `CAST(${name} AS NUMERIC) = ${name}`;
+  const changes = `typeof(${name}) = 'text' AND ${isNumber} AND ` +
     `CAST(CAST(${name} AS NUMERIC) AS TEXT) <> ${name} COLLATE BINARY`;
+  if (/^(DATE|TIMESTAMP)/i.test(type)) return `${changes} OR ${name} NOTNULL AND date(${name}, 'auto') ISNULL`;
+  if (/INT/i.test(type)) return `${changes} OR CAST(${name} AS INTEGER) <> ${name}`;
+  return isNumeric({ type }) ? `${changes} OR NOT ${isNumber}` : changes;
 }

@@ -4,7 +4,8 @@ import { isBlob, isNumber, parseJson, toJson, valueText } from "./values.js";
 
 /**
  * @import { Column } from "./schema.js"
- * @typedef {{kind: string, text: string, file?: File, value?: unknown}} Field `value` was picked from a list.
+ * @typedef {{kind: string, text: string, file?: File, value?: unknown, isTyped?: boolean}} Field `value` was picked
+ *   from a list. `isTyped` if the column is for numbers, so that the server reads 1,5 or refuses it.
  */
 
 /** @type {Record<string, string>} `keep` stands for a value that has no form as text. */
@@ -32,6 +33,10 @@ const TIME_FORMS = {
  * @type {(column: Column) => string}
  */
 export const usualKind = (column) => KINDS_OF_TYPES.find(([type]) => type.test(column.type))?.[1] ?? "text";
+
+/** @type {(column: {type: string}) => boolean} */
+export const isNumeric = ({ type }) =>
+  /INT|REAL|FLOA|DOUB|NUM|DEC|MONEY/i.test(type) && !/\[|INTERVAL|POINT|RANGE|ENUM/i.test(type);
 
 /** @type {(kind: string) => string} */
 export const pickerType = (kind) => (kind === "datetime" ? "datetime-local" : kind);
@@ -66,9 +71,10 @@ async function base64Of(file) {
   return btoa(text);
 }
 
-/** @type {(name: string, text: string) => unknown} */
-function readNumber(name, text) {
+/** @type {(name: string, field: Field) => unknown} */
+function readNumber(name, { text, isTyped }) {
   const [, sign, whole, fraction, exponent] = /^\+?(-?)(?=\.?\d)0*(\d*)(\.\d+)?(e[-+]?\d+)?$/i.exec(text.trim()) ?? [];
+  if (sign === undefined && isTyped) return text;
   if (sign === undefined) throw refuse(name, `"${text}" is not a number. Write it like -1234.5.`);
   return parseJson(`${sign}${whole || "0"}${fraction ?? ""}${exponent ?? ""}`);
 }
@@ -98,7 +104,7 @@ export async function readField(name, field, before) {
     return typeof before === "string" && before.includes("\r\n") ? text.replace(/\r?\n/g, "\r\n") : text;
   if (kind === "null" || text.trim() === "") return null;
   if (kind in TIME_FORMS) return readTime(name, field, before);
-  if (kind !== "json") return readNumber(name, text);
+  if (kind !== "json") return readNumber(name, field);
   try {
     return parseJson(text);
   } catch {

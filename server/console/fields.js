@@ -1,5 +1,5 @@
 // The inputs for values, which follow the type of their column.
-import { KINDS, pickerType, usualKind } from "./field_values.js";
+import { isNumeric, KINDS, pickerType, usualKind } from "./field_values.js";
 import { RowPicker } from "./row_picker.js";
 import { html } from "./ui.js";
 
@@ -18,7 +18,8 @@ export function FieldInput({ column, field, onChange, ...attributes }) {
   const kind = !isEmpty ? field.kind : usual === "file" ? "text" : usual;
   const value = isEmpty ? "" : field.text;
   /** @param {{target: HTMLInputElement}} event */
-  const set = ({ target }) => onChange({ kind, text: kind === "file" ? "" : target.value, file: target.files?.[0] });
+  const set = ({ target }) =>
+    onChange({ kind, text: kind === "file" ? "" : target.value, file: target.files?.[0], isTyped: isNumeric(column) });
   const blank = field.kind === "default" ? (column.default ?? "Default")
     : field.kind === "text" ? "empty text" : "NULL";
   if (kind === "file") return html`<input key="file" ...${attributes} type="file" onChange=${set} />`;
@@ -28,10 +29,9 @@ export function FieldInput({ column, field, onChange, ...attributes }) {
     </select>`;
   if (kind === "date" || kind === "time" || kind === "datetime") return html`
     <input key=${kind} ...${attributes} type=${pickerType(kind)} step="1" value=${value} onInput=${set} />`;
-  // An input of the type `number` may drop a decimal comma as it is typed, so only integers get one.
+  // An input of the type `number` may drop a decimal comma as it is typed.
   if (kind === "number") return html`
-    <input key=${kind} ...${attributes} type=${/INT/i.test(column.type) ? "number" : "text"} step="any"
-           autocomplete="off" placeholder=${blank} value=${value} onInput=${set} />`;
+    <input key=${kind} ...${attributes} autocomplete="off" placeholder=${blank} value=${value} onInput=${set} />`;
   return html`
     <textarea ...${attributes} rows=${Math.min(MAX_LINES, value.split("\n").length)} readonly=${kind === "keep"}
               spellcheck=${false} placeholder=${blank} value=${value} onInput=${set}></textarea>`;

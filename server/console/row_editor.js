@@ -8,7 +8,7 @@ import { Fields } from "./fields.js";
 import { isRowConflict } from "./owner.js";
 import { withKeysOf } from "./row_query.js";
 import { RowVersions } from "./row_versions.js";
-import { addressOfRows, isChangeable, referencesTo, writableColumns } from "./schema.js";
+import { addressOfRows, isChangeable, isCounter, referencesTo, writableColumns } from "./schema.js";
 import { FormDialog, html, Value } from "./ui.js";
 import { isSame, parseJson, tablePath } from "./values.js";
 
@@ -63,8 +63,7 @@ export async function readRowIfThere(path, signal) {
 // Where the row of somebody else, and the user's own changes, differ from what the user had read.
 function Comparison({ table, before, mine, theirs }) {
   const isDifferent = (name) => Object.hasOwn(mine, name) || !isSame(before[name], theirs[name]);
-  const isVersion = (name) => table.versioned && name.toLowerCase() === "version";
-  const names = Object.keys(before).filter((name) => !isVersion(name) && isDifferent(name));
+  const names = Object.keys(before).filter((name) => !isCounter(table, name) && isDifferent(name));
   if (names.length === 0) return html`<p>Only its version has changed.</p>`;
   return html`
     <div class="scroll">
@@ -120,7 +119,7 @@ function DeleteRow({ session, table, label, row, isGone, onDelete, onClose, chil
 
 function ExistingRow({ session, table, tables, path, label, read, hasVersions, onClose, onChanged, onTakeTheirs }) {
   const { row } = read;
-  const columns = writableColumns(table).filter((column) => isChangeable(table, column));
+  const columns = writableColumns(table).filter((column) => isChangeable(column) && !isCounter(table, column.name));
   const [first] =
     useState(() => Object.fromEntries(columns.map((column) => [column.name, fieldOf(column, row[column.name])])));
   const [fields, setFields] = useState(first);
@@ -131,8 +130,7 @@ function ExistingRow({ session, table, tables, path, label, read, hasVersions, o
   // Sends the change for the version that the user has seen.
   const change = async (method, mine, options) => {
     try {
-      // A row whose version is NULL has no ETag.
-      const seen = (conflict?.theirs ?? read).version ?? "*";
+      const seen = (conflict?.theirs ?? read).version;
       await write(method, path, { ...options, headers: { "If-Match": seen } });
       onChanged();
     } catch (problem) {

@@ -3,7 +3,7 @@ import { useEffect, useRef, useState } from "./preact_hooks.js";
 import { CellEditor } from "./cell_editor.js";
 import { fieldOf, usualKind } from "./field_values.js";
 import { RowCheck, useSelected } from "./row_checks.js";
-import { addressOfRows, isChangeable, visibleColumns } from "./schema.js";
+import { addressOfRows, isChangeable, isCounter, visibleColumns } from "./schema.js";
 import { Selection } from "./selection.js";
 import { html, isAboveNumbers, Line, ProblemBox } from "./ui.js";
 import { isNumber, isSame, keyColumns, rowPath, valueText } from "./values.js";
@@ -28,14 +28,17 @@ function shownColumns(table) {
 
 /**
  * Each press goes on from no order to an ascending one, a descending one, and back.
- * @param {{column: Column, order: string | null, isNumeric: boolean,
+ * @param {{table: Table, column: Column, order: string | null, isNumeric: boolean,
  *          onOrder: (order: string | null) => void}} properties
  */
-function HeaderCell({ column, order, isNumeric, onOrder }) {
+function HeaderCell({ table, column, order, isNumeric, onOrder }) {
   const { name, type, primary_key, references } = column;
   const [direction, arrow, next] = order === name ? ["ascending", " ↑", `${name}.desc`]
     : order === `${name}.desc` ? ["descending", " ↓", null] : [undefined, "", name];
-  const notes = [references ? `→ ${references.table}` : type.toLowerCase(), primary_key > 0 && "key"].filter(Boolean);
+  const notes = [
+    references ? `→ ${references.table}` : type.toLowerCase(), primary_key > 0 && "key",
+    isCounter(table, name) && "counts changes",
+  ].filter(Boolean);
   return html`
     <th scope="col" aria-sort=${direction} class=${isNumeric ? "is-number" : ""}>
       <button type="button" class="is-plain" title="Sort" onClick=${() => onOrder(next)}>${name}${arrow}</button>
@@ -113,7 +116,7 @@ export function RowGrid({ session, table, rows: latest, query, order, canEdit, o
   /** @type {(line: {row: Row, path: string | null, label: string, y: number}, column: Column, x: number) => unknown} */
   const renderCell = ({ row, path, label, y }, column, x) => {
     const value = row[column.name];
-    const isEditable = canEdit && path !== null && isChangeable(table, column);
+    const isEditable = canEdit && path !== null && isChangeable(column);
     const isNumeric = isNumber(value) && usualKind(column) !== "boolean";
     const isEdited = editing?.path === path && editing.name === column.name;
     const edit = () => {
@@ -142,7 +145,7 @@ export function RowGrid({ session, table, rows: latest, query, order, canEdit, o
           class=${`${isNumeric ? "is-number" : ""} ${isEditable ? "is-editable" : ""}`}>
         <${CellValue} column=${column} value=${value} />
         ${isEdited && html`
-          <${CellEditor} path=${path} row=${row} column=${column} onClose=${close} onChanged=${onChanged}
+          <${CellEditor} table=${table} path=${path} row=${row} column=${column} onClose=${close} onChanged=${onChanged}
                          isPostgres=${session.isPostgres} onLeave=${leave} onProblem=${setProblem} />`}
       </td>`;
   };
@@ -172,7 +175,7 @@ export function RowGrid({ session, table, rows: latest, query, order, canEdit, o
               <${RowCheck} label="Select all rows of the page" selected=${selected} rows=${selected.selectable} />
             </th>
             ${columns.map((column) => html`
-              <${HeaderCell} column=${column} order=${order} onOrder=${onOrder}
+              <${HeaderCell} table=${table} column=${column} order=${order} onOrder=${onOrder}
                              isNumeric=${usualKind(column) !== "boolean" && isAboveNumbers(rows, column.name)} />`)}
           </tr>
         </thead>

@@ -1,5 +1,6 @@
 // The rows that the user has filtered or selected, as SQL. Only a query can stream them from one snapshot.
 import { Problem } from "./api.js";
+import { isNumeric } from "./field_values.js";
 import { visibleColumns } from "./schema.js";
 import { keyColumns, quoted, Real } from "./values.js";
 
@@ -36,6 +37,19 @@ function listValues(list, type) {
     .map(([, text, bare]) => (text === undefined ? filterValue(bare, type) : text.replace(/\\(["\\])|"(")/g, "$1$2")));
 }
 
+/**
+ * The rows API converts such a value as 1,50 or 31.01.2024, but SQL would compare it as text.
+ * @type {(value: unknown, column: {type: string}) => boolean}
+ */
+function needsConversion(value, column) {
+  if (typeof value !== "string") return false;
+  if (/^BOOL/i.test(column.type))
+    return /^\s*(true|false|yes|no|[tfyn])\s*$/i.test(value) && !/^(true|false)$/.test(value);
+  if (isNumeric(column)) return /\d|^(true|false)$/i.test(value) && Number.isNaN(Number(value));
+  return /^(DATE|TIMESTAMP)/i.test(column.type) && /\d/.test(value) &&
+    !/^\d{4}(-\d\d){1,2}([ T]\d\d:\d\d[\d:.]*(Z|[-+]\d\d:\d\d)?)?$/.test(value);
+}
+
 /** @type {(table: Table, filter: string) => Required<Query>} */
 function filterSql(table, filter) {
   /** @type {(name: string) => RegExpExecArray | null} */
@@ -48,6 +62,11 @@ function filterSql(table, filter) {
   if (operator === "like")
     return { sql: `${name} LIKE ? ESCAPE '\\'`, params: [text.replace(/[%_\\]/g, "\\$&").replaceAll("*", "%")] };
   const params = operator === "in" ? listValues(text, column.type) : [filterValue(text, column.type)];
+  const spelled = params.find((value) => needsConversion(value, column));
+  if (spelled !== undefined) {
+    const detail = `The filter has ${spelled}. Write it as the column stores it: 1234.5, 2024-01-31 or true.`;
+    throw new Problem({ title: "Nothing was exported", detail });
+  }
   if (!["eq", "ne", "in"].includes(operator)) return { sql: `${name} ${COMPARISONS[operator]} ?`, params };
   if (/^BOOL/i.test(column.type)) {
     if (params.includes("true")) params.push("1");

@@ -40,12 +40,11 @@ export const visibleColumns = (table) => table.columns.filter((column) => !colum
 /** @type {(table: Table) => Column[]} */
 export const writableColumns = (table) => visibleColumns(table).filter((column) => !column.generated);
 
-/**
- * Whether the column of an existing row can be changed. Its key cannot, and the server counts its version.
- * @type {(table: Table, column: Column) => boolean}
- */
-export const isChangeable = (table, column) =>
-  !column.generated && column.primary_key === 0 && !(table.versioned && column.name.toLowerCase() === "version");
+/** @type {(column: Column) => boolean} In a row that exists. */
+export const isChangeable = (column) => !column.generated && column.primary_key === 0;
+
+/** @type {(table: Table, name: string) => boolean} The rows API increments it, so only SQL can correct it. */
+export const isCounter = (table, name) => table.versioned && name.toLowerCase() === "version";
 
 /**
  * The foreign keys that lead to this table.

@@ -40,8 +40,9 @@ class PageLeftError(Exception):
 class Browser:
     """Use it as a context manager. One process serves many pages, which share nothing."""
 
-    def __init__(self, folder):
+    def __init__(self, folder, program="chromium"):
         self.folder = folder
+        self.program = program
 
     def __enter__(self):
         to_browser, self.output = os.pipe()
@@ -50,7 +51,7 @@ class Browser:
         # Chromium reads from file 3 and writes to file 4.
         self.process = subprocess.Popen(
             ["bash", "-c", f'exec "$@" 3<&{to_browser} 4>&{from_browser}', "bash",
-             "chromium", *flags, f"--user-data-dir={self.folder}"],
+             self.program, *flags, f"--user-data-dir={self.folder}"],
             pass_fds=(to_browser, from_browser), stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
             stderr=subprocess.DEVNULL)
         os.close(to_browser)

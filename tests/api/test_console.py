@@ -187,6 +187,8 @@ def test_users_log_in_and_see_what_they_may_do(make_server, open_page):
         page.press("New user")
         page.fill("Name", user)
         page.fill("Password", password)
+        if user == READER[0]:
+            page.choose("May, in main", "read")
         page.press("Save")
         page.wait(f"find('Change {user}') && !document.querySelector('dialog')")
     page.press("New token")

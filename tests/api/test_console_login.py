@@ -3,7 +3,8 @@
 import shutil
 
 import pytest
-from test_console import ADMIN, READER, browser, log_in, open_page  # noqa: F401  (fixtures)
+from browser import Browser
+from test_console import ADMIN, READER, log_in, open_page  # noqa: F401  (fixtures)
 from test_console_databases import create
 from volume_client import Inode, Name, new_owner
 
@@ -13,6 +14,13 @@ pytestmark = pytest.mark.skipif(shutil.which("chromium") is None, reason="there 
 NOTE_RETURNS = """addEventListener("pageshow", ({ persisted }) => {
   if (persisted) localStorage.setItem("returns", `[${document.body.innerText}]`);
 })"""
+
+
+@pytest.fixture(scope="module")
+def browser(tmp_path_factory):
+    """The headless shell has no such cache."""
+    with Browser(tmp_path_factory.mktemp("browser"), "/usr/bin/chromium") as process:
+        yield process
 
 
 @pytest.fixture

@@ -134,7 +134,7 @@ def test_a_table_is_altered_and_dropped(server, console):
 
     page.press("Change the column code")
     page.choose("Type", "INTEGER" if server.ENGINE == "sqlite" else "BIGINT")
-    page.wait_text("would change 1 value for good, such as 007.")
+    page.wait_text("would change or not fit 1 value, such as 007.")
     assert page.evaluate("find('Change') ?? null") is None
     tick(page, "Convert anyway")
     page.press("Change")
