@@ -7887,7 +7887,8 @@ components:
           enum: [fail, skip, update]
           description: |
             What to do with a row whose key exists: `fail` (the default), leave it as it is (`skip`), or set the columns that
-            are sent and count up its version (`update`). In each case the row must be one that could be inserted, so it needs
+            are sent and count up its version (`update`). With `update`, a `version` that is sent must be the stored one, and
+            one above 1 creates no row. In each case the row must be one that could be inserted, so it needs
             every `NOT NULL` column that has no default. PATCH changes a row without them.
         key:
           type: array

@@ -69,19 +69,6 @@ bool is_rollback(const SqlScan& scan) {
          std::ranges::find(scan.words, "TO") == scan.words.end();
 }
 
-bool is_conditional_upsert(std::string_view sql, SqlDialect dialect) {
-  SqlLexer lexer(sql, dialect);
-  int depth = 0;
-  bool is_in_update = false;
-  for (SqlToken last; const SqlToken token = lexer.next(); last = token) {
-    depth += token.is("(") ? 1 : token.is(")") ? -1 : 0;
-    if (depth != 0) continue;
-    if (is_in_update && token.is("WHERE")) return true;
-    if (last.is("DO") || token.is("CONFLICT")) is_in_update = token.is("UPDATE");
-  }
-  return false;
-}
-
 bool is_off(const std::string& word) {
   const std::string value = unquoted(word);
   const bool is_number = !value.empty() && is_digit(value[0]);

@@ -37,9 +37,6 @@ bool is_commit(const SqlScan& scan);
 // Whether it is ROLLBACK without TO, which ends the transaction.
 bool is_rollback(const SqlScan& scan);
 
-// Whether it has ON CONFLICT ... DO UPDATE ... WHERE.
-bool is_conditional_upsert(std::string_view sql, SqlDialect dialect);
-
 // Whether SQLite takes this value of a PRAGMA as "off".
 bool is_off(const std::string& word);
 

@@ -13,7 +13,8 @@ namespace quorate {
 // none. Errors: version_conflict, row_count_mismatch.
 Result<void> check_row_count(const Statement& statement, bool looks_for_rows, std::int64_t rows);
 
-// Whether it is an upsert whose condition has kept it from changing a row, without allow_no_rows.
-bool is_stale_upsert(const Statement& statement, SqlDialect dialect, std::int64_t rows);
+// Returns version_conflict if it is an upsert whose condition has kept it from changing any row, or
+// whose condition on `version` has kept it from changing one of its VALUES.
+Result<void> check_upsert(const Statement& statement, SqlDialect dialect, std::int64_t rows);
 
 }  // namespace quorate

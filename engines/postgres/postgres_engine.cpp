@@ -55,7 +55,7 @@ bool needs_no_check(const Transaction& transaction) {
   if (transaction.key || transaction.mode || transaction.statements.empty()) return false;
   return std::ranges::all_of(transaction.statements, [](const Statement& statement) {
     if (!statement.rows.empty() || statement.expect_rows ||
-        is_stale_upsert(statement, SqlDialect::postgres, 0))
+        !check_upsert(statement, SqlDialect::postgres, 0))
       return false;
     const Result<PostgresText> text = read_postgres_text(statement.sql);
     return text && text->kind == PostgresKind::insertion && !text->returns;

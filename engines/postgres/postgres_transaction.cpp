@@ -209,8 +209,10 @@ Result<void> PostgresTransaction::read(const Statement& statement, StatementResu
   const std::int64_t changed = is_query ? 0 : connection_.rows_changed();
   result.rows_affected += changed;
   const bool looks_for_rows =
-      tag.starts_with("UPDATE") || tag.starts_with("DELETE") || tag.starts_with("MERGE") ||
-      (tag.starts_with("INSERT") && is_stale_upsert(statement, SqlDialect::postgres, changed));
+      tag.starts_with("UPDATE") || tag.starts_with("DELETE") || tag.starts_with("MERGE");
+  if (tag.starts_with("INSERT")) {
+    if (auto whole = check_upsert(statement, SqlDialect::postgres, changed); !whole) return whole;
+  }
   const auto returned = static_cast<std::int64_t>(result.rows.size() - rows_before);
   return check_row_count(statement, looks_for_rows, is_query ? returned : changed);
 }

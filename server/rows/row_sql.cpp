@@ -109,8 +109,9 @@ void add_version(const RowLayout& layout, ColumnValues& values) {
     values.emplace_back(layout.columns[*layout.version], std::int64_t{1});
 }
 
-// `key` is empty unless `values` lacks it.
-SqlBuilder insertion(const RowLayout& layout, ColumnValues values, const RowKey& key = {}) {
+// `key` is empty unless `values` lacks it. With a condition, it inserts nothing unless that holds.
+SqlBuilder insertion(const RowLayout& layout, ColumnValues values, const RowKey& key = {},
+                     std::string_view condition = {}) {
   add_version(layout, values);
   SqlBuilder sql(layout);
   sql.add("INSERT INTO ").table();
@@ -118,17 +119,52 @@ SqlBuilder insertion(const RowLayout& layout, ColumnValues values, const RowKey&
   sql.add(" (").add(
       joined(values, ", ", [](const auto& value) { return quoted_name(value.first); }));
   if (!key.values.empty()) sql.add(values.empty() ? "" : ", ").add(sql.key_names());
-  sql.add(") VALUES (");
+  sql.add(condition.empty() ? ") VALUES (" : ") SELECT ");
   const char* before = "";
   for (auto& [column, value] : values) sql.add(std::exchange(before, ", ")).value(std::move(value));
   for (std::size_t i = 0; i < key.values.size(); ++i)
     sql.add(std::exchange(before, ", ")).key_part(key, i);
-  return std::move(sql.add(")"));
+  return std::move(sql.add(condition.empty() ? ")" : " WHERE ").add(condition));
+}
+
+// Returns where the row has the key by which it replaces another. Empty if it lacks a part.
+std::vector<std::size_t> places_of_key(const RowLayout& layout, const ColumnValues& row,
+                                       std::vector<std::string> key) {
+  if (key.empty()) {
+    for (const std::size_t position : layout.key) key.push_back(layout.columns[position]);
+  }
+  std::vector<std::size_t> places;
+  for (const std::string& column : key) {
+    const auto found = std::ranges::find(row, column, &ColumnValues::value_type::first);
+    if (found == row.end()) return {};
+    places.push_back(static_cast<std::size_t>(found - row.begin()));
+  }
+  return places;
+}
+
+// Only a row that was stored has a version above 1, so without that row, it has been deleted.
+bool may_be_new(const Value& version) {
+  if (const auto* const real = std::get_if<double>(&version)) return *real <= 1;
+  if (const auto* const text = std::get_if<std::string>(&version))
+    return *text == "0" || *text == "1";
+  const auto* const integer = std::get_if<std::int64_t>(&version);
+  return integer == nullptr || *integer <= 1;
+}
+
+// Its parameters are may_be_new(), and the key.
+std::string is_new_or_stored(const RowLayout& layout, const ColumnValues& row,
+                             const std::vector<std::size_t>& key) {
+  if (key.empty()) return {};
+  const SqlBuilder sql(layout);
+  const auto term = [&](std::size_t place) { return sql.column(row[place].first) + " = ?"; };
+  return "? = 1 OR EXISTS (SELECT 1 FROM " + quoted_name(layout.table) + " WHERE " +
+         joined(key, " AND ", term) + ")";
 }
 
 Statement insert_or_update(const RowLayout& layout, const ColumnValues& values,
-                           const OnConflict& conflict, bool checks_version, bool returns_rows) {
-  SqlBuilder sql = insertion(layout, values);
+                           const OnConflict& conflict, bool checks_version,
+                           std::string_view condition, bool returns_rows) {
+  SqlBuilder sql = insertion(layout, values, {}, condition);
   const std::string key =
       conflict.key.empty()
           ? sql.key_names()
@@ -206,7 +242,8 @@ std::vector<Statement> insert_rows(const RowLayout& layout, std::vector<ColumnVa
   };
   std::vector<bool> is_checked;
   for (ColumnValues& row : rows) {
-    is_checked.push_back(conflict.if_exists == IfExists::update && named_version(row, layout));
+    is_checked.push_back(conflict.if_exists == IfExists::update && conflict.checks_versions &&
+                         named_version(row, layout));
     add_version(layout, row);
     std::ranges::sort(row, {}, name_of);
   }
@@ -219,18 +256,23 @@ std::vector<Statement> insert_rows(const RowLayout& layout, std::vector<ColumnVa
       return checks(row) != checks_version ||
              !std::ranges::equal(row, *first, {}, name_of, name_of);
     });
+    std::vector<std::size_t> key;
+    if (checks_version) key = places_of_key(layout, *first, conflict.key);
     Statement& statement = statements.emplace_back(
-        insert_or_update(layout, *first, conflict, checks_version, returns_rows));
+        insert_or_update(layout, *first, conflict, checks_version,
+                         is_new_or_stored(layout, *first, key), returns_rows));
     ParameterRowsWriter writer;
     for (auto row = first; row != last; ++row) {
       for (const auto& [column, value] : *row) writer.put(value);
+      if (!key.empty()) writer.put(Value(std::int64_t{may_be_new(*named_version(*row, layout))}));
+      for (const std::size_t place : key) writer.put((*row)[place].second);
       for (const auto& each : *row) {
         if (may_keep(each)) writer.put(base64_of(each.second));
       }
       writer.end_row();
     }
-    const std::size_t width =
-        first->size() + static_cast<std::size_t>(std::ranges::count_if(*first, may_keep));
+    const std::size_t width = first->size() + (key.empty() ? 0 : 1 + key.size()) +
+                              static_cast<std::size_t>(std::ranges::count_if(*first, may_keep));
     // Without any values, each row is a statement of its own.
     first = width == 0 ? first + 1 : last;
     if (width != 0) statement.rows = writer.take(width, {});

@@ -41,6 +41,7 @@ struct OnConflict {
   IfExists if_exists = IfExists::fail;
   // Empty: the primary key. Others must be unique.
   std::vector<std::string> key = {};
+  bool checks_versions = true;
 };
 // Inserts rows in order. Those that follow one another and have the same columns share a statement.
 // An update of a row that names another version than the stored one fails with row_count_mismatch.

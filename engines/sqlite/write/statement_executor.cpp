@@ -227,9 +227,10 @@ Result<void> StatementExecutor::run_bound(const Statement& statement, CompiledSt
     changed = sqlite3_total_changes64(connection_.handle()) - total_before;
   result.rows_affected += changed;
   const StatementKind kind = client.kind();
-  const bool looks_for_rows =
-      kind == StatementKind::update || kind == StatementKind::remove ||
-      (changes_rows && is_stale_upsert(statement, SqlDialect::sqlite, changed));
+  const bool looks_for_rows = kind == StatementKind::update || kind == StatementKind::remove;
+  if (changes_rows && !looks_for_rows) {
+    if (auto whole = check_upsert(statement, SqlDialect::sqlite, changed); !whole) return whole;
+  }
   return check_row_count(statement, looks_for_rows,
                          kind == StatementKind::read ? returned : changed);
 }
