@@ -6,6 +6,7 @@
 #include "server/api/pages/page_handlers.hpp"
 #include "server/api/query/query_handlers.hpp"
 #include "server/api/router.hpp"
+#include "server/api/served_database.hpp"
 #include "server/api/transactions/transaction_handlers.hpp"
 #include "server/app/metrics_handler.hpp"
 #include "server/diff/diff_handlers.hpp"
@@ -16,6 +17,7 @@
 #include "server/history/webhooks/webhook_handlers.hpp"
 #include "server/libsql/libsql_handlers.hpp"
 #include "server/mounts/mount_handlers.hpp"
+#include "server/rows/row_access.hpp"
 #include "server/rows/row_handlers.hpp"
 #include "server/scripts/script_handlers.hpp"
 #include "server/volumes/volume_handlers.hpp"
@@ -30,9 +32,9 @@ HandlerResult with_current_columns(const ServedDatabase& served, const HttpReque
   constexpr int kMostAttempts = 4;
   for (int attempt = 1;; ++attempt) {
     Result<HttpResponse> response = co_await handler(served, request);
-    const bool may_have_changed =
-        !response && response.error().reason == ErrorReason::unknown_column;
-    if (!may_have_changed || attempt == kMostAttempts) co_return response;
+    if (response) co_return response;
+    if (response.error().reason == ErrorReason::unknown_column && attempt < kMostAttempts) continue;
+    co_return co_await refuse_unless_applied(served.access, request, std::move(response.error()));
   }
 }
 

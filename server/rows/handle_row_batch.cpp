@@ -18,6 +18,8 @@ namespace {
 
 struct RowBatch {
   std::vector<Statement> statements;
+  // See write_rows().
+  std::vector<Statement> as_sent;
   bool omits_rows = false;
 };
 
@@ -89,6 +91,15 @@ Result<RowBatch> decode_batch(JsonValue& body, const RowTable& table, const RowO
     if (error) return fail(std::move(*error));
   }
   if (rows.empty()) return malformed(root, "needs the field \"rows\".");
+  const auto names_version = [&](const ColumnValues& row) {
+    return named_version(row, table.layout).has_value();
+  };
+  if (options.meaning && conflict.if_exists == IfExists::update &&
+      std::ranges::any_of(rows, names_version)) {
+    const OnConflict unchecked{
+        .if_exists = IfExists::update, .key = conflict.key, .checks_versions = false};
+    batch.as_sent = insert_rows(table.layout, rows, unchecked, !batch.omits_rows);
+  }
   batch.statements = insert_rows(table.layout, std::move(rows), conflict, !batch.omits_rows);
   if (batch.statements.size() > limits.statements_per_transaction) {
     return too_large(root.at("rows"),
@@ -116,8 +127,8 @@ HandlerResult post_row_batch(const ServedDatabase& served, const HttpRequest& re
   std::vector<std::size_t> sizes;
   for (const Statement& each : batch->statements)
     sizes.push_back(std::max<std::size_t>(each.rows.count(), 1));
-  Result<WriteReceipt> receipt =
-      co_await write_rows(served.access, *options, request, std::move(batch->statements));
+  Result<WriteReceipt> receipt = co_await write_rows(
+      served.access, *options, request, std::move(batch->statements), std::move(batch->as_sent));
   if (!receipt) {
     Error& error = receipt.error();
     // The client sent rows, not statements.
@@ -129,8 +140,8 @@ HandlerResult post_row_batch(const ServedDatabase& served, const HttpRequest& re
     if (error.code == ErrorCode::row_count_mismatch) {
       error.code = ErrorCode::version_conflict;
       error.message = "/rows/" + std::to_string(error.params_index.value_or(0)) +
-                      " names another version than the stored row has. Read it again, or leave the "
-                      "version out to overwrite it.";
+                      " names the version of a row that has changed or was deleted. Read it again, "
+                      "or leave the version out to write it anyway.";
     }
     co_return fail(receipt);
   }

@@ -178,16 +178,11 @@ HandlerResult run_change(const ServedDatabase& served, const HttpRequest& reques
     receipt = co_await try_change(served, request, change, statement_for);
   }
   if (!receipt) co_return fail(receipt);
-  HttpResponse response{.status = 204};
-  if (!receipt->result.statements.front().rows.empty()) {
-    const Result<Row> row = co_await stored_row(access, change.options, change.table, *receipt);
-    const RowLayout& layout = change.table.layout;
-    response = change.precondition.kind == RowPrecondition::Kind::absent
-                   ? created_response(request.path_prefix, layout, *row, change.options.integers)
-                   : row_response(200, layout, *row, change.options.integers);
-  }
-  response.index = receipt->index;
-  co_return response;
+  if (receipt->result.statements.front().rows.empty())
+    co_return HttpResponse{.status = 204, .index = receipt->index};
+  const bool is_created = change.precondition.kind == RowPrecondition::Kind::absent;
+  co_return co_await respond_with_row(access, change.options, request, change.table, *receipt,
+                                      is_created);
 }
 
 }  // namespace

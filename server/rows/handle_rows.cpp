@@ -197,11 +197,7 @@ HandlerResult post_row(const ServedDatabase& served, const HttpRequest& request)
   const Result<WriteReceipt> receipt =
       co_await write_row(served.access, *options, request, std::move(statement));
   if (!receipt) co_return fail(receipt);
-  const Result<Row> stored = co_await stored_row(served.access, *options, *table, *receipt);
-  HttpResponse response =
-      created_response(request.path_prefix, table->layout, *stored, options->integers);
-  response.index = receipt->index;
-  co_return response;
+  co_return co_await respond_with_row(served.access, *options, request, *table, *receipt, true);
 }
 
 }  // namespace quorate

@@ -5,7 +5,9 @@
 
 #include "server/api/handler_tools.hpp"
 #include "server/api/idempotency_header.hpp"
+#include "server/http/await_result.hpp"
 #include "server/http/request_target.hpp"
+#include "server/rows/row_json.hpp"
 #include "server/rows/row_sql.hpp"
 
 namespace quorate {
@@ -75,17 +77,50 @@ RowAnswer<RowTable> find_row_table(const DatabaseAccess& access, RowOptions& opt
       .description = std::move(table), .layout = std::move(*layout), .database = access.id};
 }
 
-RowAnswer<Row> stored_row(const DatabaseAccess& access, const RowOptions& options,
-                          const RowTable& table, const WriteReceipt& receipt) {
-  const Row& returned = receipt.result.statements.front().rows.front();
-  if (!table.description.has_triggers) co_return returned;
-  RowOptions later = options;
-  later.consistency = ReadConsistency::leader;
-  later.min_index = receipt.index;
-  const Result<QueryResponse> found =
-      co_await read_rows(access, later, select_row(table.layout, pick(returned, table.layout.key)));
-  // The write has succeeded, whatever has happened to the row since.
-  co_return found && !found->result.rows.empty() ? found->result.rows.front() : returned;
+RowAnswer<HttpResponse> respond_with_row(const DatabaseAccess& access, const RowOptions& options,
+                                         const HttpRequest& request, const RowTable& table,
+                                         const WriteReceipt& receipt, bool is_created) {
+  const StatementResult& returned = receipt.result.statements.front();
+  const std::optional<RowLayout> former = former_layout(table.layout, returned.columns);
+  const RowLayout& layout = former ? *former : table.layout;
+  const Row* row = &returned.rows.front();
+  Result<QueryResponse> found;
+  if (table.description.has_triggers && !former) {
+    RowOptions later = options;
+    later.consistency = ReadConsistency::leader;
+    later.min_index = receipt.index;
+    found = co_await read_rows(access, later, select_row(layout, pick(*row, layout.key)));
+    // The write has succeeded, whatever has happened to the row since.
+    if (found && !found->result.rows.empty()) row = &found->result.rows.front();
+  }
+  HttpResponse response =
+      is_created ? created_response(request.path_prefix, layout, *row, options.integers)
+                 : row_response(200, layout, *row, options.integers);
+  response.index = receipt.index;
+  co_return response;
+}
+
+RowAnswer<HttpResponse> refuse_unless_applied(const DatabaseAccess& access,
+                                              const HttpRequest& request, Error error) {
+  const Result<std::optional<std::string>> key = idempotency_key_of(request);
+  if (!key || !*key || request.method == HttpMethod::get || is_retryable(error.code) ||
+      error.outcome != Outcome::not_applied)
+    co_return fail(std::move(error));
+  const Deadline deadline = deadline_after(access.limits.default_timeout);
+  auto start = [&](Database::Callback<KeyState> done) {
+    access.database.find_key(**key, {.deadline = deadline, .context = request.context},
+                             std::move(done));
+  };
+  const Result<KeyState> state = co_await await_result<KeyState>(deadline, std::move(start));
+  using State = KeyState::State;
+  if (state ? state->state == State::in_doubt : is_retryable(state.error().code))
+    error.outcome = Outcome::unknown;
+  if (!state || state->state != State::committed) co_return fail(std::move(error));
+  co_return fail(Error{.code = ErrorCode::idempotency_key_reused,
+                       .message = "A request with this Idempotency-Key is committed, and GET "
+                                  "/v1/transactions/{key} returns its result. Now it is refused: " +
+                                  error.message,
+                       .outcome = Outcome::unknown});
 }
 
 RowAnswer<JsonValue> read_row_body(const JsonLimits& json_limits, const HttpRequest& request) {
@@ -98,24 +133,24 @@ RowAnswer<WriteReceipt> write_row(const DatabaseAccess& access, const RowOptions
                                   const HttpRequest& request, Statement statement,
                                   std::optional<Statement> as_sent) {
   std::vector<Statement> statements(1);
-  std::swap(statements.front(), as_sent ? *as_sent : statement);
-  Result<Transaction> transaction =
-      make_transaction(access, options, request, std::move(statements));
-  if (!transaction) co_return fail(transaction);
-  if (as_sent) transaction->statements.front() = std::move(statement);
+  statements.front() = std::move(statement);
+  std::vector<Statement> sent;
+  if (as_sent) sent.push_back(std::move(*as_sent));
   Result<WriteReceipt> receipt =
-      co_await write_transaction(access.database, std::move(*transaction),
-                                 {.deadline = options.deadline, .context = options.context});
+      co_await write_rows(access, options, request, std::move(statements), std::move(sent));
   // The client sent a row, not statements, so the error must not point to one.
   if (!receipt) receipt.error().statement.reset();
   co_return receipt;
 }
 
 RowAnswer<WriteReceipt> write_rows(const DatabaseAccess& access, const RowOptions& options,
-                                   const HttpRequest& request, std::vector<Statement> statements) {
+                                   const HttpRequest& request, std::vector<Statement> statements,
+                                   std::vector<Statement> as_sent) {
+  const bool are_same = as_sent.empty();
   Result<Transaction> transaction =
-      make_transaction(access, options, request, std::move(statements));
+      make_transaction(access, options, request, std::move(are_same ? statements : as_sent));
   if (!transaction) co_return fail(transaction);
+  if (!are_same) transaction->statements = std::move(statements);
   co_return co_await write_transaction(access.database, std::move(*transaction),
                                        {.deadline = options.deadline, .context = options.context});
 }

@@ -44,10 +44,16 @@ RowAnswer<RowTable> find_row_table(const DatabaseAccess& access, RowOptions& opt
 RowAnswer<RowTable> find_row_table(const DatabaseAccess& access, RowOptions& options,
                                    std::string name);
 
-// Returns the row that this write of a single row has left. Its RETURNING shows the row as it was
-// before triggers changed it.
-RowAnswer<Row> stored_row(const DatabaseAccess& access, const RowOptions& options,
-                          const RowTable& table, const WriteReceipt& receipt);
+// Responds with the row that this write of a single row has left. Its RETURNING shows the row as it
+// was before triggers changed it.
+RowAnswer<HttpResponse> respond_with_row(const DatabaseAccess& access, const RowOptions& options,
+                                         const HttpRequest& request, const RowTable& table,
+                                         const WriteReceipt& receipt, bool is_created);
+
+// A request is checked against the table as it is now, so a retry can be refused although its first
+// attempt is committed. Returns the error with the outcome that holds for its Idempotency-Key.
+RowAnswer<HttpResponse> refuse_unless_applied(const DatabaseAccess& access,
+                                              const HttpRequest& request, Error error);
 
 // Reads the body with all digits of its numbers, for columns that hold JSON.
 RowAnswer<JsonValue> read_row_body(const JsonLimits& json_limits, const HttpRequest& request);
@@ -60,7 +66,9 @@ RowAnswer<JsonValue> read_row_body(const JsonLimits& json_limits, const HttpRequ
 RowAnswer<WriteReceipt> write_row(const DatabaseAccess& access, const RowOptions& options,
                                   const HttpRequest& request, Statement statement,
                                   std::optional<Statement> as_sent = {});
+// `as_sent` is empty, or has the statements without their checks of versions.
 RowAnswer<WriteReceipt> write_rows(const DatabaseAccess& access, const RowOptions& options,
-                                   const HttpRequest& request, std::vector<Statement> statements);
+                                   const HttpRequest& request, std::vector<Statement> statements,
+                                   std::vector<Statement> as_sent);
 
 }  // namespace quorate

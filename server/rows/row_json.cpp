@@ -124,6 +124,7 @@ HttpResponse row_response(unsigned status, const RowLayout& layout, const Row& r
 HttpResponse created_response(const std::string& path_prefix, const RowLayout& layout,
                               const Row& row, IntegerStyle integers) {
   HttpResponse response = row_response(201, layout, row, integers);
+  if (layout.key.empty()) return response;
   if (const std::optional<std::string> id = format_row_id(pick(row, layout.key))) {
     std::string path = path_prefix + "/v1/tables/";
     append_percent_encoded(path, layout.table);
@@ -176,7 +177,9 @@ Result<std::string> page_json(const RowPage& page, const QueryResult& result,
 
 std::string batch_json(const RowLayout& layout, const WriteReceipt& receipt, bool has_rows,
                        IntegerStyle integers) {
-  const RowWriter writer(layout, integers);
+  const std::optional<RowLayout> former =
+      former_layout(layout, receipt.result.statements.front().columns);
+  const RowWriter writer(former ? *former : layout, integers);
   std::int64_t affected = 0;
   std::string rows;
   for (const StatementResult& result : receipt.result.statements) {

@@ -57,6 +57,30 @@ Result<RowLayout> layout_of(const TableDescription& table) {
   return layout;
 }
 
+std::optional<RowLayout> former_layout(const RowLayout& layout,
+                                       const std::vector<std::string>& columns) {
+  // A result has one name for the row id, whichever the statement has used.
+  const auto is_same = [](const std::string& returned, const std::string& own) {
+    return returned == own || (returned == "rowid" && (own == "_rowid_" || own == "oid"));
+  };
+  if (std::ranges::equal(columns, layout.columns, is_same)) return std::nullopt;
+  RowLayout former{.table = layout.table,
+                   .columns = columns,
+                   .json_columns = layout.json_columns,
+                   .dialect = layout.dialect};
+  const auto moved = [&](std::size_t position) -> std::optional<std::size_t> {
+    const auto found = std::ranges::find(columns, layout.columns[position]);
+    if (found == columns.end()) return std::nullopt;
+    return static_cast<std::size_t>(found - columns.begin());
+  };
+  if (layout.version) former.version = moved(*layout.version);
+  for (const std::size_t position : layout.key) {
+    if (const std::optional<std::size_t> now = moved(position)) former.key.push_back(*now);
+  }
+  if (former.key.size() != layout.key.size()) former.key.clear();
+  return former;
+}
+
 bool RowLayout::has_column(std::string_view column) const {
   return std::ranges::find(columns, column) != columns.end();
 }

@@ -42,6 +42,11 @@ struct RowLayout {
 // keys, because a key can contain NULLs. Error: not_a_table.
 Result<RowLayout> layout_of(const TableDescription& table);
 
+// A retry gets the rows of the first attempt, and the table may have been altered since. Returns
+// the layout of rows with these columns, or nullopt if `layout` has them. It may lack a key.
+std::optional<RowLayout> former_layout(const RowLayout& layout,
+                                       const std::vector<std::string>& columns);
+
 // Returns a malformed_request that lists the table's columns.
 Error unknown_column(const RowLayout& layout, std::string_view column);
 

@@ -37,6 +37,28 @@ def test_a_version_in_the_body_is_checked(server, rows, table):
     assert server.rows(f"SELECT * FROM {table} ORDER BY id") == [[1, "stale", 3], [2, "other", 1]]
 
 
+def test_a_batch_does_not_bring_back_a_deleted_row_whose_version_it_names(server, table):
+    server.must_write(f"INSERT INTO {table} VALUES (1, 'kept', 4)")
+    sent = [{"id": 1, "value": "new", "version": 4}, {"id": 2, "value": "first", "version": 1},
+            {"id": 3, "value": "deleted", "version": 4}]
+    refused = server.post(f"/v1/tables/{table}/batch", {"if_exists": "update", "rows": sent})
+    assert "/rows/2" in assert_problem(refused, 409, "version_conflict")["detail"]
+    assert server.post(f"/v1/tables/{table}/batch", {"if_exists": "update", "rows": sent[:2]}).ok
+    assert server.post(f"/v1/tables/{table}/batch", {"if_exists": "skip", "rows": sent}).ok
+    assert server.rows(f"SELECT * FROM {table} ORDER BY id") == [[1, "new", 5], [2, "first", 1], [3, "deleted", 4]]
+
+
+def test_an_upsert_checks_the_version_of_each_of_its_rows(server, table):
+    server.must_write(f"INSERT INTO {table} VALUES (1, 'a', 1), (2, 'b', 2)")
+    upsert = (f"INSERT INTO {table} AS t (id, value, version) VALUES (1, lower('X'), 1), (2, 'y', ?), (3, 'z', 1) "
+              "ON CONFLICT (id) DO UPDATE SET value = excluded.value, version = t.version + 1 WHERE ")
+    checked = upsert + '(t."version" = excluded."version")'
+    assert_problem(server.write((checked, [1])), 409, "version_conflict", statement=0)
+    server.must_write((checked, [2]), f"DELETE FROM {table} WHERE id = 3")
+    server.must_write((upsert + "t.value <> excluded.value", [1]))
+    assert server.rows(f"SELECT * FROM {table} ORDER BY id") == [[1, "x", 2], [2, "y", 3], [3, "z", 1]]
+
+
 def test_an_upsert_whose_condition_fails_ends_the_transaction(server, table):
     server.must_write(f"INSERT INTO {table} VALUES (1, 'newer', 2)")
     upsert = (f"INSERT INTO {table} AS t VALUES (1, 'stale', 1) ON CONFLICT (id) "
@@ -103,3 +125,30 @@ def test_a_misused_key_never_says_not_applied(server, table):
     assert server.post(f"/v1/tables/{table}/rows", {"value": "a"}, headers=key).ok
     other = server.post(f"/v1/tables/{table}/rows", {"value": "b"}, headers=key)
     assert_problem(other, 422, "idempotency_key_reused", outcome="unknown")
+
+
+WRITES = [("POST", "rows", {"id": 2, "c": "C"}), ("POST", "batch", {"rows": [{"id": 2, "c": "C"}]}),
+          ("PATCH", "rows/1", {"c": "C"}), ("PUT", "rows/1", {"c": "C"})]
+
+
+@pytest.mark.parametrize("method, path, body", WRITES, ids=["post", "batch", "patch", "put"])
+def test_a_retry_after_a_change_of_the_table_is_never_wrong(server, method, path, body):
+    table, key = f"t{uuid.uuid4().hex}", str(uuid.uuid4())
+    server.must_write(f"CREATE TABLE {table} (a TEXT, id INTEGER PRIMARY KEY, b TEXT, c TEXT)",
+                      f"INSERT INTO {table} (id) VALUES (1)")
+
+    def send():
+        return server.session.request(method, f"{server.url}/v1/tables/{table}/{path}", json=body, timeout=60,
+                                      headers={"Idempotency-Key": key, "If-Match": "*"})
+
+    first = send()
+    assert first.ok
+    for change in ("ADD COLUMN z TEXT", "DROP COLUMN a", "DROP COLUMN z"):
+        server.must_write(f"ALTER TABLE {table} {change}")
+        again = send()
+        assert again.status_code == first.status_code and server.are_same(first.json(), again.json()), change
+        assert [again.headers.get(name) for name in ("ETag", "Location")] == [
+            first.headers.get(name) for name in ("ETag", "Location")]
+    for change in ("RENAME COLUMN c TO d", f"RENAME TO {table}_old"):
+        server.must_write(f"ALTER TABLE {table} {change}")
+        assert_problem(send(), 422, "idempotency_key_reused", outcome="unknown")
