@@ -94,4 +94,26 @@ std::optional<std::string> read_spelled_date(std::string_view text, DateOrder or
   return std::nullopt;
 }
 
+std::optional<std::string> utc_time_of(std::string_view iso) {
+  if (read_spelled_date(iso, DateOrder::day_first) != iso) return std::nullopt;
+  const auto number = [iso](std::size_t at) {
+    return at + 1 < iso.size() && is_digit(iso[at]) ? (iso[at] - '0') * 10 + iso[at + 1] - '0' : 0;
+  };
+  std::tm time{.tm_sec = iso.size() > 16 && iso[16] == ':' ? number(17) : 0,
+               .tm_min = number(14),
+               .tm_hour = number(11),
+               .tm_mday = number(8),
+               .tm_mon = number(5) - 1,
+               .tm_year = number(0) * 100 + number(2) - 1900};
+  if (const std::size_t zone = iso.find_first_of("+-", 10); zone != std::string_view::npos)
+    time.tm_min -= (iso[zone] == '+' ? 1 : -1) * (number(zone + 1) * 60 + number(zone + 4));
+  // This carries the minutes over into the other fields.
+  ::timegm(&time);
+  std::string_view fraction = iso.substr(std::min(iso.find('.'), iso.size()));
+  fraction = fraction.substr(0, fraction.find_first_not_of(kDecimalDigits, 1));
+  return fmt::format("{:04}-{:02}-{:02} {:02}:{:02}:{:02}{}", time.tm_year + 1900, time.tm_mon + 1,
+                     time.tm_mday, time.tm_hour, time.tm_min, time.tm_sec,
+                     fraction.substr(0, fraction.find_last_not_of(".0") + 1));
+}
+
 }  // namespace quorate

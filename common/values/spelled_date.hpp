@@ -15,4 +15,8 @@ enum class DateOrder : std::uint8_t { day_first, month_first };
 // year. Returns nullopt if there is no such date, or if the year does not have four digits.
 std::optional<std::string> read_spelled_date(std::string_view text, DateOrder order);
 
+// Returns the instant as SQLite writes it, followed by any fraction without its final zeros, so
+// such texts compare like their times. Returns nullopt unless read_spelled_date() keeps the text.
+std::optional<std::string> utc_time_of(std::string_view iso);
+
 }  // namespace quorate

@@ -30,6 +30,33 @@ bool is_month(std::string_view text) {
   return text.size() == 7 && text[4] == '-' && is_short_integer(text.substr(0, 4));
 }
 
+// SQLite stores times as text, with a space or a T, and in any zone. A date alone compares as text.
+void compare_as_instants(RowFilter& filter, bool is_equality, Row& values) {
+  constexpr std::size_t kDateBytes = 10;
+  for (std::size_t i = values.size(); i-- > 0;) {
+    const auto* const text = std::get_if<std::string>(&values[i]);
+    if (text == nullptr || text->size() <= kDateBytes) continue;
+    const std::optional<std::string> utc = utc_time_of(*text);
+    if (!utc || (is_equality && utc == *text)) continue;
+    (is_equality ? values.emplace_back() : values[i]) = *utc;
+    filter.compares_instants = !is_equality;
+  }
+}
+
+// The first term lets an index serve it: no zone is a day away from UTC.
+SqlText instant_filter_sql(const std::string& column, const RowFilter& filter) {
+  const std::string near = filter.comparison.starts_with('>')
+                               ? " >= ifnull(date(?, '-1 day'), '')"
+                               : " < ifnull(date(?, '+2 days'), 'A')";
+  const std::string fraction =
+      "rtrim(printf('%.9f', CAST('0' || substr(" + column + ", 20) AS REAL)), '0')";
+  const std::string utc = "CASE WHEN " + column + " LIKE '____-__-__%' THEN datetime(" + column +
+                          ") || rtrim(substr(" + fraction + ", 2), '.') END";
+  const std::string compared = ' ' + filter.comparison + " ?";
+  return {.sql = column + near + " AND ifnull(" + utc + compared + ", " + column + compared + ')',
+          .values = Row(3, filter.values.front())};
+}
+
 Result<void> convert_values(RowFilter& filter, std::string_view type, SqlDialect dialect) {
   const ColumnKind kind = column_kind(type, dialect);
   if (!is_numeric(kind) && kind != ColumnKind::boolean && kind != ColumnKind::date) return {};
@@ -66,6 +93,8 @@ Result<void> convert_values(RowFilter& filter, std::string_view type, SqlDialect
     if (is_changed) values.push_back(*converted);
     if (!is_changed || (is_equality && dialect == SqlDialect::sqlite)) values.push_back(given);
   }
+  if (kind == ColumnKind::date && dialect == SqlDialect::sqlite)
+    compare_as_instants(filter, is_equality, values);
   if (values.size() > 1) filter.comparison = is_negated ? "NOT IN" : "IN";
   filter.values = std::move(values);
   return {};
@@ -112,11 +141,13 @@ Result<RowFilter> read_condition(const std::string& column, std::string_view typ
 }
 
 SqlText filter_sql(const std::string& table, const RowFilter& filter) {
+  const std::string column = table + '.' + quoted_name(filter.column);
+  if (filter.compares_instants) return instant_filter_sql(column, filter);
   SqlText values;
   for (const Value& value : filter.values) values.join(", ", {.sql = "?", .values = {value}});
   if (filter.comparison.ends_with("IN")) values.sql = '(' + values.sql + ')';
   if (filter.comparison == "LIKE") values.add(" ESCAPE '\\'");
-  SqlText text{.sql = table + '.' + quoted_name(filter.column) + ' ' + filter.comparison};
+  SqlText text{.sql = column + ' ' + filter.comparison};
   return std::move(text.join(" ", values));
 }
 

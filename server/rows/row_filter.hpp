@@ -18,6 +18,8 @@ struct RowFilter {
   // In SQL.
   std::string comparison;
   std::vector<Value> values = {};
+  // The value is a utc_time_of(), and stored times are compared in that form too.
+  bool compares_instants = false;
 };
 
 // Reads a condition such as gte.50 for a column of this declared type. Values are as

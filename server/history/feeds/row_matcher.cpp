@@ -7,6 +7,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "common/values/spelled_date.hpp"
 #include "core/util/ascii.hpp"
 #include "engines/sqlite/base/request_limits.hpp"
 #include "engines/sqlite/values/affinity.hpp"
@@ -63,6 +64,7 @@ PreparedFilter prepare_filter(const RowFilter& given) {
     const auto* const text = std::get_if<std::string>(&value);
     filter.as_number.push_back(text == nullptr ? value : number_in_text(*text).value_or(value));
   }
+  filter.compares_instants = given.compares_instants;
   if (given.comparison == "GLOB") filter.style = PatternStyle::glob;
   return filter;
 }
@@ -209,7 +211,11 @@ bool BoundFilters::passes(const Bound& bound, const ValueView& value) {
 
 bool BoundFilters::matches(const RowImage& row) const {
   return !row.empty() && std::ranges::all_of(bound_, [&row](const Bound& bound) {
-    return passes(bound, row[bound.place]);
+    const ValueView& value = row[bound.place];
+    const auto* const text = std::get_if<std::string_view>(&value);
+    const auto utc =
+        text != nullptr && bound.filter->compares_instants ? utc_time_of(*text) : std::nullopt;
+    return passes(bound, utc ? ValueView(std::string_view(*utc)) : value);
   });
 }
 

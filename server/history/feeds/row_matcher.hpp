@@ -41,6 +41,8 @@ struct PreparedFilter {
   Row as_number = {};
   // For Test::like.
   PatternStyle style = PatternStyle::like;
+  // See RowFilter.
+  bool compares_instants = false;
 
   // For Test::in: has the equality_key() of every value that passes, whatever the column is like.
   std::vector<std::uint64_t> equality_keys() const;
