@@ -99,8 +99,9 @@ Result<bool> CsvRecords::skip(const CsvRecord& record) {
                                              options_.spelled("empty_rows", "keep") + " or " +
                                              options_.spelled("empty_rows", "skip") + ".");
     }
+    const bool has_quotes = std::ranges::any_of(fields, &CsvField::is_quoted);
     if (!options_.skips_empty_rows && width_ > 1 &&
-        (is_null || (fields.size() == width_ && quotes_needlessly(layout_)))) {
+        (!has_quotes || (fields.size() == width_ && quotes_needlessly(layout_)))) {
       has_skipped_nulls_ = true;
       return count_skipped(empty_rows_, record, "empty");
     }

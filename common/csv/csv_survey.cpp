@@ -86,6 +86,11 @@ ColumnRule::Kind infer_type(CsvPlan& plan, CsvColumn& column, const ColumnSurvey
     plan.notes.push_back(subject + " is TEXT. " + certain.error().message);
     return ColumnRule::Kind::text;
   }
+  if (reading.padded && to_lower(column.name).contains("version")) {
+    plan.notes.push_back(subject + " is TEXT, to keep the last zero of " +
+                         shown_cell(reading.padded.text) + ".");
+    return ColumnRule::Kind::text;
+  }
   column.type = reading.fraction ? "REAL" : "INTEGER";
   if (reading.has_odd_padding()) note_padding(plan, subject, reading.padded);
   return reading.fraction ? ColumnRule::Kind::real : ColumnRule::Kind::integer;
@@ -113,11 +118,6 @@ void note_layout(CsvPlan& plan) {
     plan.notes.push_back("Skipped the values of " + quoted_name(layout.header[field]) +
                          ", which the table computes itself.");
   }
-  if (layout.is_new_table && !layout.header.empty() && is_spelled_number(layout.header.front())) {
-    plan.notes.push_back("Line " + std::to_string(layout.header_line) +
-                         " is taken for the header. If it is a row, use " +
-                         plan.options.spelled("header_line", "0") + ".");
-  }
 }
 
 }  // namespace
@@ -133,6 +133,14 @@ Result<void> CsvSurvey::begin(bool is_whole) {
   Result<CsvLayout> layout = find_csv_layout(start_, is_whole, options_, target_);
   if (!layout) return fail(layout);
   layout_ = std::move(*layout);
+  if (layout_.is_new_table && !options_.header_line && !layout_.header.empty() &&
+      is_spelled_number(layout_.header.front())) {
+    return csv_line_error(layout_.header_line,
+                          " begins with a number. If it is a row, use " +
+                              options_.spelled("header_line", "0") + ". If it is the header, use " +
+                              options_.spelled("header_line", std::to_string(layout_.header_line)) +
+                              ".");
+  }
   records_.emplace(layout_, options_);
   escapes_ = FormulaEscapes(layout_, options_);
   columns_.resize(layout_.columns.size());

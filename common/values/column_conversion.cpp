@@ -35,6 +35,12 @@ std::string_view truth_digit(std::string_view text, ColumnKind kind) {
   return {};
 }
 
+// Returns 2024-01-31 for 20240131. As a Unix time, that would be in August 1970.
+std::optional<std::string> read_compact_date(std::string_view text) {
+  if (text.size() != 8 || !(text.starts_with("19") || text.starts_with("20"))) return std::nullopt;
+  return read_spelled_date(std::string(text).insert(6, "-").insert(4, "-"), DateOrder::day_first);
+}
+
 template <typename Number>
 Number parse_checked(std::string_view text) {
   Number number = 0;
@@ -97,6 +103,11 @@ Result<Value> ColumnConversion::from_value(Value value) {
   if (takes_any) return value;
   const Result<Value> fits = from_digits(
       real != nullptr ? fmt::format("{}", *real) : std::to_string(std::get<std::int64_t>(value)));
+  if (fits && kind_ == ColumnKind::date && real == nullptr) {
+    const std::string digits = std::to_string(std::get<std::int64_t>(value));
+    if (const std::optional<std::string> date = read_compact_date(digits))
+      return fail(refuse(digits, " may be a date or a Unix time. Write it as " + *date + "."));
+  }
   // PostgreSQL takes 2.0 for no integer.
   return fits && (real == nullptr || kind_ == ColumnKind::date) ? value : fits;
 }
@@ -157,6 +168,8 @@ Result<TextValue> ColumnConversion::fit_number(std::string_view text, SpelledNum
 Result<TextValue> ColumnConversion::to_date(std::string_view text) {
   std::expected<std::string, Misspelling> date = spelling_.read_date(trim_blanks(text));
   if (date) return as_text(converted_ = std::move(*date));
+  if (std::optional<std::string> compact = read_compact_date(trim_blanks(text)))
+    return as_text(converted_ = std::move(*compact));
   if (date.error() != Misspelling::unreadable) {
     const auto error = misspelled(text, date.error());
     if (options_.accepts_all && !is_undecided_) return as_text(text);

@@ -164,3 +164,27 @@ def test_a_title_or_rows_of_nulls_give_the_clean_result_or_a_refusal(server, tmp
     assert not is_done and "empty_rows=keep" in said
     assert load_csv(way, server, tmp_path, exported, empty_rows="keep")[0]
     assert server.rows("SELECT * FROM t") == server.rows("SELECT * FROM u")
+
+
+@pytest.mark.parametrize("way", ["api", "shell"])
+def test_a_line_of_blanks_and_separators_is_no_row(server, tmp_path, way):
+    server.must_write("DROP TABLE IF EXISTS t")
+    assert load_csv(way, server, tmp_path, "a,b,c\n1,x,y\n , , \n2,z,w\n")[0]
+    assert server.rows("SELECT * FROM t") == [[1, "x", "y"], [2, "z", "w"]]
+
+
+@pytest.mark.parametrize("way", ["api", "shell"])
+def test_an_import_loses_neither_a_first_row_nor_the_zero_of_a_version(server, tmp_path, way):
+    server.must_write("DROP TABLE IF EXISTS t")
+    is_done, said = load_csv(way, server, tmp_path, "1,Ada\n2,Bob\n")
+    assert not is_done and "header_line=0" in said
+    assert load_csv(way, server, tmp_path, "app,App Version,price\na,1.10,1.10\nb,1.9,1.9\n")[0]
+    assert server.rows("SELECT * FROM t") == [["a", "1.10", 1.1], ["b", "1.9", 1.9]]
+
+
+def test_eight_digits_are_no_unix_time(server, tmp_path):
+    server.must_write("DROP TABLE IF EXISTS t", "CREATE TABLE t (id INTEGER PRIMARY KEY, day DATE)")
+    assert load_csv("api", server, tmp_path, "id,day\n1,20240131\n2,1706659200\n")[0]
+    assert server.rows("SELECT date(day, 'auto') FROM t") == [["2024-01-31"]] * 2
+    assert "2024-01-31" in assert_problem(server.post("/v1/tables/t/rows", {"day": 20240131}), 400, "malformed_request")["detail"]
+    assert_problem(server.get("/v1/tables/t/rows?day=gte.20240101"), 400, "malformed_request")
