@@ -73,12 +73,12 @@ def test_values_are_text_that_the_clients_parser_takes(db):
                   " s TEXT AS (id || '') STORED, v AS (id + 1))")
     shape = Shape(db, "t").synced()
     db.must_write("INSERT INTO t VALUES (1, 2, 9223372036854775807, 3, '{\"a\":1}', x'00ff', 1.5),"
-                  " (2, 'many', 'many', 1e999, 'no JSON', NULL, x'01')")
+                  " (2, 1.5, -1, 1e999, 'no JSON', NULL, x'01')")
     shape.sync()
     assert shape.rows == Shape(db, "t").synced().rows
     assert [list(row.values()) for row in shape.rows.values()] == [
         ["1", "2", "9223372036854775807", "3", '{"a":1}', "\\x00ff", "1.5", "1"],
-        ["2", "many", None, "Infinity", '"no JSON"', None, "\\x01", "2"]]
+        ["2", "1.5", "-1", "Infinity", '"no JSON"', None, "\\x01", "2"]]
     assert [column["type"] for column in shape.schema.values()] == [
         "int4", "int4", "int8", "float8", "json", "bytea", "text", "text"]
     assert "not_null" not in shape.schema["big"]
@@ -239,3 +239,11 @@ def test_an_integer_that_the_client_would_round_is_refused(db):
     assert shape.get().status_code == shape.listen().status_code == 409
     assert "BIGINT" in assert_problem(Shape(db, "todos").get(), 400, "malformed_request")["detail"]
     assert Shape(db, "todos", where="id < 9").synced().rows == {}
+
+
+@pytest.mark.parametrize("kind, value", [("INTEGER", "'N/A'"), ("BIGINT", "1.5"), ("REAL", "'1,5'"), ("BOOLEAN", "'yes'")])
+def test_a_value_that_the_client_would_misread_is_refused(db, kind, value):
+    db.must_write(f"CREATE TABLE t (id INTEGER PRIMARY KEY, v {kind})", f"INSERT INTO t VALUES (1, 1), (2, {value})")
+    assert value.strip("'") in assert_problem(Shape(db, "t").get(), 400, "malformed_request")["detail"]
+    assert len(Shape(db, "t", where="id = 1").synced().rows) == 1
+    assert len(Shape(db, "t", columns="id").synced().rows) == 2

@@ -52,7 +52,7 @@ def replace(rows):
     ("false OR s = 'it''s'", [], []),
 ])
 def test_conditions_select_these_rows(db, where, values, ids):
-    parameters = {f"params[{number}]": value for number, value in enumerate(values, 1)}
+    parameters = {f"params[{number}]": value for number, value in enumerate(values, 1)} | {"columns": "id"}
     db.must_write({"sql": "DELETE FROM t", "allow_no_rows": True})
     early = Shape(db, "t", where=where, **parameters).synced()
     db.must_write(*replace(ROWS))
@@ -103,4 +103,4 @@ def test_size_is_limited(db):
     for where in ("(" * 1000 + "n = 1", "NOT " * 1000 + "n = 1", " OR ".join(["n=1"] * 201)):
         assert_problem(Shape(db, "t", where=where).get(), 413, "limit_exceeded")
     for where in ("NOT " * 32 + "n = 1", "n=1 OR n=2 AND (" * 32 + "n=1" + ")" * 32, " OR ".join(["n=1"] * 200)):
-        Shape(db, "t", where=where).sync()
+        Shape(db, "t", where=where, columns="id").sync()

@@ -105,17 +105,12 @@ Query shape_query(const Shape& shape) {
 }
 
 Result<void> check_exact(const Shape& shape, const RowImage& row) {
-  constexpr std::int64_t kLastExact = std::int64_t{1} << 53;
   for (const std::size_t i : shape.sent) {
-    const auto* const integer = std::get_if<std::int64_t>(&row[i]);
-    if (integer == nullptr || (*integer >= -kLastExact && *integer <= kLastExact)) continue;
-    if (const std::string_view type = shape.types[i].name;
-        type != "int4" && type != "int2" && !type.starts_with("json"))
-      continue;
-    return fail(
-        ErrorCode::malformed_request,
-        "The column " + shape.table.columns[i].name + " has " + std::to_string(*integer) +
-            ", which the client would round. Declare it BIGINT, or leave it out of the shape.");
+    if (const std::optional<std::string> fault = misreading_of(shape.types[i], row[i])) {
+      return fail(ErrorCode::malformed_request, "The column " + shape.table.columns[i].name +
+                                                    " has " + *fault +
+                                                    ", or leave it out of the shape.");
+    }
   }
   return {};
 }

@@ -38,7 +38,7 @@ Result<Shape> define_shape(const ShapeRequest& request, const TableDescription& 
 // Selects all columns of `shape.table` from the shape's rows.
 Query shape_query(const Shape& shape);
 
-// Returns malformed_request if the client would round an integer of this row.
+// Returns malformed_request if the client would misread a value of this row.
 Result<void> check_exact(const Shape& shape, const RowImage& row);
 
 // Returns the handle for a client that begins at this index. Whatever ends a handle happens at a

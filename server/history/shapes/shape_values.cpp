@@ -1,5 +1,6 @@
 #include "server/history/shapes/shape_values.hpp"
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <cmath>
@@ -7,6 +8,7 @@
 
 #include "common/json/json_tree.hpp"
 #include "common/json/json_writer.hpp"
+#include "common/values/shown_cell.hpp"
 #include "core/text/utf8.hpp"
 #include "core/util/ascii.hpp"
 #include "core/util/hex.hpp"
@@ -64,9 +66,28 @@ ShapeType shape_type_of(std::string_view declared) {
   return {.name = type.starts_with("NUMERIC") || type.starts_with("DECIMAL") ? "numeric" : "text"};
 }
 
+std::optional<std::string> misreading_of(const ShapeType& type, const ValueView& value) {
+  constexpr std::int64_t kLastExact = std::int64_t{1} << 53;
+  constexpr std::array<std::string_view, 6> kBooleans{"0", "1", "f", "t", "false", "true"};
+  if (std::holds_alternative<Null>(value)) return std::nullopt;
+  const auto* const integer = std::get_if<std::int64_t>(&value);
+  const bool is_small = type.name == "int4" || type.name == "int2";
+  if (integer != nullptr && (*integer < -kLastExact || *integer > kLastExact) &&
+      (is_small || type.name.starts_with("json")))
+    return std::to_string(*integer) + ", which the client would round. Declare it BIGINT";
+  bool fits = true;
+  if (type.name == "int8") fits = integer != nullptr;
+  if (is_small || type.name == "float8")
+    fits = integer != nullptr || std::holds_alternative<double>(value);
+  if (type.name == "bool") fits = std::ranges::count(kBooleans, plain_text(value)) != 0;
+  if (fits) return std::nullopt;
+  return shown_cell(plain_text(value)) + ", which the client cannot read as " +
+         std::string(type.name) + ". Correct that row";
+}
+
 void append_shape_value(std::string& out, const ShapeType& type, const ValueView& value) {
   const auto* const integer = std::get_if<std::int64_t>(&value);
-  if (std::holds_alternative<Null>(value) || (type.name == "int8" && integer == nullptr)) {
+  if (std::holds_alternative<Null>(value)) {
     out += "null";
     return;
   }

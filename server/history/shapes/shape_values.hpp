@@ -2,6 +2,7 @@
 // the column's type.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -19,8 +20,11 @@ struct ShapeType {
 // A declared type that PostgreSQL knows means what it means there; others go by their affinity.
 ShapeType shape_type_of(std::string_view declared);
 
-// Appends a JSON string, or null. A column may hold a value of another type than its own. Where the
-// client's parser would throw on it, it becomes null for int8, and a JSON string for json.
+// A column may hold a value of another type than its own. If the client would take it for another
+// value, this returns the value, the reason and the cure, for an error message.
+std::optional<std::string> misreading_of(const ShapeType& type, const ValueView& value);
+
+// Appends a JSON string, or null. In a json column, a text that is no document becomes a string.
 void append_shape_value(std::string& out, const ShapeType& type, const ValueView& value);
 
 // Appends one part of a row's key, not as JSON. Different values of a column give different parts.
