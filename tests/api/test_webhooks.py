@@ -339,3 +339,25 @@ if POSTGRES:
                 assert "logical decoding" in assert_problem(response, 501, "not_supported")["detail"]
         finally:
             assert server.stop() == 0
+
+
+def test_a_webhook_follows_its_table_to_a_new_name(tmp_path, receiver):
+    def delivered():
+        return [key for each in receiver.accepted if each.payload["type"] == "transaction" for key in each.keys]
+
+    hooks = Hooks(Server(tmp_path, *FLAGS).start())
+    try:
+        table, other = hooks.table(), hooks.table()
+        hooks.set_history(tables=[table, other])
+        hooks.put("orders", receiver.url, tables=[table])
+        hooks.server.must_write(f"ALTER TABLE {table} RENAME TO interim", "ALTER TABLE interim RENAME TO sales")
+        hooks.insert("sales", 1)
+        hooks.wait("orders", tables=[table, "sales"])
+        hooks.wait_idle()
+        assert hooks.server.stop() == 0
+        hooks.server.start()
+        hooks.insert(other, 2)
+        hooks.insert("sales", 3)
+        eventually(lambda: delivered() == [1, 3], delivered)
+    finally:
+        assert hooks.server.stop() == 0

@@ -1,6 +1,9 @@
 // Takes a cursor through the records of one block: it applies the cursor's tables, permissions and
 // filters, and numbers the events. Blocks, so it runs in a lane unless the block is tiny.
+#include <algorithm>
+
 #include "core/history/history_time.hpp"
+#include "core/util/ascii.hpp"
 #include "engines/sqlite/base/request_limits.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/history_access.hpp"
@@ -47,6 +50,7 @@ class HistoryCursor::BlockWalk {
     for (; spot_.record < block_.records().size(); ++spot_.record) {
       if (options_.sink.is_full()) return Step::more;
       const DecodedBlock::Record& record = block_.records()[spot_.record];
+      follow_renames(record.moves_before);
       switch (record.kind) {
         case Kind::begin: spot_.begin = spot_.record; break;
         case Kind::row:
@@ -54,7 +58,7 @@ class HistoryCursor::BlockWalk {
           break;
         case Kind::definition:
           ++spot_.definition_count;
-          if (!options_.interest.has_table(record.first)) break;
+          if (!wants(record.first)) break;
           if (options_.needs_continuity) return Step::stopped;
           note_definition(record);
           break;
@@ -72,16 +76,33 @@ class HistoryCursor::BlockWalk {
                       "The history is damaged at index " + std::to_string(index_) + ".");
       }
     }
+    follow_renames(block_.moves().size());
     return Step::caught_up;
   }
 
  private:
+  bool wants(std::string_view table) const {
+    const auto is_it = [table](const std::string& name) {
+      return equal_ignoring_case(name, table);
+    };
+    return options_.interest.has_table(table) || std::ranges::any_of(spot_.new_names, is_it);
+  }
+
+  // The former name stays wanted, because a migration may give it to the table's copy. A client
+  // names its tables with each request, so it learns of a rename only by the definition.
+  void follow_renames(std::size_t moves) {
+    for (; options_.request == nullptr && moves_followed_ < moves; ++moves_followed_) {
+      const TableMove& move = block_.moves()[moves_followed_];
+      if (move.to && wants(move.from) && !wants(*move.to)) spot_.new_names.emplace_back(*move.to);
+    }
+  }
+
   Result<Step> take_row(const DecodedBlock::Record& row) {
     const DecidedEvent transaction = event("transaction");
     const FeedPosition before{.entry = index_, .transactions = transaction.transaction.ordinal};
     if (before < spot_.position) return Step::caught_up;
     if (std::exchange(table_, row.table) != row.table) {
-      is_wanted_ = options_.interest.has_table(table_->name);
+      is_wanted_ = wants(table_->name);
       if (is_wanted_ && !may_see(cursor_.rights_, cursor_.head_->settings, *table_, index_)) {
         if (options_.needs_continuity || !may_leave_out()) return Step::stopped;
         is_wanted_ = false;
@@ -215,6 +236,7 @@ class HistoryCursor::BlockWalk {
   const DecodedBlock& block_;
   const std::uint64_t index_;
   RequestGuard guard_;
+  std::size_t moves_followed_ = 0;
   // Of the last row.
   const HistoryTable* table_ = nullptr;
   bool is_wanted_ = false;

@@ -13,6 +13,7 @@ DecodedBlock::DecodedBlock(HistoryBlock block, SubscriberMemory& memory)
   HistoryBlockReader reader(stored_.bytes);
   for (Kind kind = reader.next(); kind != Kind::end; kind = reader.next()) {
     Record& record = records_.emplace_back(Record{.kind = kind});
+    record.moves_before = static_cast<std::uint32_t>(reader.moves().size());
     if (kind == Kind::malformed) break;
     if (kind == Kind::begin) {
       record.ordinal = reader.transaction().ordinal;
@@ -26,6 +27,7 @@ DecodedBlock::DecodedBlock(HistoryBlock block, SubscriberMemory& memory)
         tables_.push_back(reader.table());
     }
   }
+  for (const auto& [number, move] : reader.moves()) moves_.push_back(move);
   std::size_t bytes = sizeof(*this) + stored_.bytes.size() + records_.capacity() * sizeof(Record);
   for (const auto& table : tables_)
     bytes += sizeof(HistoryTable) + table->columns.capacity() * sizeof(HistoryColumn);

@@ -25,6 +25,8 @@ class DecodedBlock {
     Kind kind = Kind::end;
     // Of the transaction that begins.
     std::uint32_t ordinal = 0;
+    // How many of moves() come before it.
+    std::uint32_t moves_before = 0;
     // Of a row or a definition. Within the block, equal tables are the same object.
     const HistoryTable* table = nullptr;
     // begin: the id and the user. row: the images before and after, in the format of value_bytes.
@@ -41,6 +43,8 @@ class DecodedBlock {
 
   const HistoryBlock& stored() const { return stored_; }
   const std::vector<Record>& records() const { return records_; }
+  // The renames and drops that it tells of, in their order.
+  const std::vector<TableMove>& moves() const { return moves_; }
   // The place of the block that follows, or one before it.
   HistoryPlace next_place() const;
   // No transaction ends in it, and it has no definition.
@@ -53,6 +57,7 @@ class DecodedBlock {
  private:
   const HistoryBlock stored_;
   std::vector<Record> records_;
+  std::vector<TableMove> moves_;
   std::vector<std::shared_ptr<const HistoryTable>> tables_;
   const SubscriberMemory& memory_;
 

@@ -77,6 +77,8 @@ class HistoryCursor {
     // The last entry whose last block it has passed, and the size of all blocks passed.
     std::uint64_t passed_index = 0;
     std::uint64_t passed_bytes = 0;
+    // The names that a webhook's tables have been given. It wants those tables too.
+    std::vector<std::string> new_names = {};
   };
   // All that it refers to must outlive the cursor.
   struct Options {

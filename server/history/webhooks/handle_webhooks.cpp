@@ -59,8 +59,12 @@ std::unexpected<Error> no_such_webhook(const std::string& name) {
 // The process that sends knows more than it has saved.
 DeliveryState known_state(const WebhookControl& webhooks, const HistoryPage& page,
                           const Webhook& webhook) {
-  return webhooks.state_of(webhook).value_or(
+  DeliveryState state = webhooks.state_of(webhook).value_or(
       DeliveryState{.progress = progress_in(page.notes, webhook)});
+  // A PUT would be refused with a name that only a migration has used.
+  std::erase_if(state.progress.new_names,
+                [&page](const std::string& name) { return !page.settings.since(name); });
+  return state;
 }
 
 JsonTree webhook_json(const Webhook& webhook, const DeliveryState& state, std::uint64_t index,
@@ -74,6 +78,7 @@ JsonTree webhook_json(const Webhook& webhook, const DeliveryState& state, std::u
                 {"position", to_string(progress.position) + mark},
                 {"state", progress.is_stopped ? "stopped" : running},
                 {"index", index}};
+  for (const std::string& name : progress.new_names) json["tables"].push_back(name);
   if (webhook.part_bytes) json["part_bytes"] = *webhook.part_bytes;
   if (progress.error.empty()) return json;
   json["last_error"] = state.last_error.empty() ? progress.error : state.last_error;

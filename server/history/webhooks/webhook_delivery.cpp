@@ -113,8 +113,10 @@ awaitable<void> WebhookDelivery::follow(std::uint64_t known_index) {
       hub, nullptr, {.interest = {.has_all_tables = true}, .signal = signal_, .is_client = false},
       known_index);
   const Interest interest{.has_all_tables = webhook_.tables.empty(), .tables = webhook_.tables};
-  const FeedPosition start = state().progress.position;
-  HistoryCursor::Spot message_start{.next = {.index = start.entry}, .position = start};
+  const WebhookProgress start = state().progress;
+  HistoryCursor::Spot message_start{.next = {.index = start.position.entry},
+                                    .position = start.position,
+                                    .new_names = start.new_names};
   HistoryCursor cursor({.feeds = *context_->feeds,
                         .interest = interest,
                         .sink = *this,
@@ -171,6 +173,7 @@ bool WebhookDelivery::accepts(const HistoryPage& page) {
 // It does not move past entries without blocks, or saving it would move it again.
 void WebhookDelivery::pass(const HistoryCursor::Spot& spot) {
   std::unique_lock lock(mutex_);
+  state_.progress.new_names = spot.new_names;
   FeedPosition& position = state_.progress.position;
   if (FeedPosition::after(spot.passed_index) < position) return;
   position = FeedPosition::after(spot.passed_index);
@@ -255,7 +258,8 @@ void WebhookDelivery::note_success(const std::optional<FeedPosition>& position) 
   const std::lock_guard lock(mutex_);
   if (!state_.progress.error.empty()) spdlog::info("webhook {} delivers again", label());
   state_ = {.progress = {.position = position.value_or(state_.progress.position),
-                         .revision = webhook_.revision}};
+                         .revision = webhook_.revision,
+                         .new_names = std::move(state_.progress.new_names)}};
 }
 
 void WebhookDelivery::note_failure(const std::string& why, std::chrono::seconds retry_after) {

@@ -42,7 +42,8 @@ std::optional<WebhookProgress> decode_progress(std::string_view note) try {
                          .revision = json.at("revision"),
                          .is_stopped = json.at("is_stopped"),
                          .error = json.at("error"),
-                         .failing_since_us = json.at("failing_since_us")};
+                         .failing_since_us = json.at("failing_since_us"),
+                         .new_names = json.value("new_names", std::vector<std::string>())};
 } catch (const JsonTree::exception&) {
   return std::nullopt;
 }
@@ -79,7 +80,8 @@ std::string to_note(const WebhookProgress& progress) {
                   {"revision", progress.revision},
                   {"is_stopped", progress.is_stopped},
                   {"error", progress.error},
-                  {"failing_since_us", progress.failing_since_us}});
+                  {"failing_since_us", progress.failing_since_us},
+                  {"new_names", progress.new_names}});
 }
 
 std::vector<Webhook> webhooks_in(const HistoryNotes& notes) {

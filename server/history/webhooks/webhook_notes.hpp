@@ -52,6 +52,8 @@ struct WebhookProgress {
   std::string error = {};
   // Unix time.
   std::int64_t failing_since_us = 0;
+  // See HistoryCursor::Spot.
+  std::vector<std::string> new_names = {};
   bool operator==(const WebhookProgress&) const = default;
 };
 
