@@ -10,17 +10,18 @@
 namespace quorate {
 
 void refuse_shared_commit(const DiffJob& job, Index from,
-                          const std::function<std::uint64_t()>& count) {
+                          const std::function<std::optional<std::uint64_t>()>& count) {
   const diff::RowChoice& rows = job.wanted.rows;
   if (!job.wanted.is_undone || from + 1 != job.to || rows.is_only_deleted || !rows.tables.empty())
     return;
-  const std::uint64_t transactions = count();
-  if (transactions <= 1) return;
-  throw ThrownError({.code = ErrorCode::malformed_request,
-                     .message = "The commit " + std::to_string(job.to) + " has " +
-                                std::to_string(transactions) +
-                                " transactions, which may be of several clients. Look at its diff, "
-                                "and choose what to undo with \"deleted\" or \"table\"."});
+  const std::optional<std::uint64_t> transactions = count();
+  if (transactions && *transactions <= 1) return;
+  throw ThrownError(
+      {.code = ErrorCode::malformed_request,
+       .message = "The commit " + std::to_string(job.to) + " has " +
+                  (transactions ? std::to_string(*transactions) : "an unknown number of") +
+                  " transactions, which may be of several clients. Look at its diff, "
+                  "and choose what to undo with \"deleted\" or \"table\"."});
 }
 
 std::uint64_t transactions_in_last_entry(const DiffJob& job) {

@@ -172,7 +172,7 @@ void compare_volume_images(const DiffJob& job, diff::VolumeImage& before, diff::
                     " at either point. Without \"file\", the files that differ are listed."});
   }
   const diff::SuspectPages suspects = later.compare_with(earlier);
-  refuse_shared_commit(job, from, [&] { return later.transactions_since(earlier); });
+  refuse_shared_commit(job, from, [&] { return later.transactions_since(earlier, suspects); });
   compare_page_sources(job, earlier, later, suspects, pulse);
 }
 

@@ -234,6 +234,18 @@ def test_tables_without_history_are_named_and_text_indexes_rebuilt(db: Server) -
         write(db, f"INSERT INTO {index} ({index}, rank) VALUES ('integrity-check', 1)")
 
 
+def test_an_index_of_only_some_rows_is_not_rebuilt_from_all(db: Server) -> None:
+    write(db, PLAIN, "CREATE VIRTUAL TABLE public USING fts5 (v, content='t', content_rowid='id')",
+          "CREATE TRIGGER shown AFTER INSERT ON t WHEN new.id <> 2 BEGIN "
+          "INSERT INTO public (rowid, v) VALUES (new.id, new.v); END",
+          "CREATE TRIGGER hidden AFTER DELETE ON t WHEN old.id <> 2 BEGIN "
+          "INSERT INTO public (public, rowid, v) VALUES ('delete', old.id, old.v); END", THREE)
+    deleted = write(db, "DELETE FROM t WHERE id = 1")
+    assert "public" in assert_problem(undo(db, deleted), 409, "undo_conflict")["detail"]
+    assert must_undo(db, deleted, skip_conflicts=True)["stale_tables"] == ["public"]
+    assert db.rows("SELECT rowid FROM public('b')") == []
+
+
 def test_a_retry_gets_the_original_response(db: Server) -> None:
     write(db, PLAIN, THREE)
     deleted, key = write(db, "DELETE FROM t"), {"Idempotency-Key": "undo-once"}

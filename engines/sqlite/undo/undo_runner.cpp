@@ -116,6 +116,7 @@ TableNames rebuild_text_indexes(const UndoOptions& options, const UndoContext& c
   TableNames changed;
   for (const UndoReport::Table& table : report.tables) changed.insert(table.name);
   TableNames indexes = text_indexes_over(database, changed);
+  std::erase_if(indexes, [&](const std::string& index) { return may_omit_rows(database, index); });
   for (const std::string& index : indexes) {
     if (!options.is_dry_run) rebuild_text_index(database, index);
   }

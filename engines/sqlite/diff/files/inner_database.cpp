@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <ranges>
 #include <utility>
 
 #include "engines/sqlite/format/wal_format.hpp"
@@ -114,11 +115,33 @@ SuspectPages InnerDatabase::compare_with(InnerDatabase& earlier) {
   return suspects(earlier, ranges);
 }
 
-std::uint64_t InnerDatabase::transactions_since(const InnerDatabase& earlier) const {
-  if (wal_) return wal_->commits_since(earlier.wal_);
+// Whether the file has a page that is neither the earlier state's, nor the last one of its WAL.
+bool InnerDatabase::has_unseen_checkpoint(InnerDatabase& earlier, const SuspectPages& suspects) {
+  std::string known;
+  const auto is_unseen = [&](PageNumber page) {
+    const std::uint64_t offset = std::uint64_t{page - 1} * page_bytes_;
+    if (offset >= file_.size || page > earlier.pages()) return false;
+    const std::string stored = image_->read(file_, offset, page_bytes_);
+    earlier.read(page, known);
+    if (stored == known) return false;
+    if (!offsets_->contains(page)) return true;
+    read(page, known);
+    return stored != known;
+  };
+  if (suspects) return std::ranges::any_of(*suspects, is_unseen);
+  return std::ranges::any_of(std::views::iota(PageNumber{1}, earlier.pages() + 1), is_unseen);
+}
+
+std::optional<std::uint64_t> InnerDatabase::transactions_since(InnerDatabase& earlier,
+                                                               const SuspectPages& suspects) {
+  if (file_.id != earlier.file_.id || page_bytes_ != earlier.page_bytes_ || !is_sqlite())
+    return wal_ ? wal_->commits_since(earlier.wal_) : 0;
   const std::optional<std::uint32_t> before = earlier.bare_change_counter();
   const std::optional<std::uint32_t> after = bare_change_counter();
-  return before && after && file_.id == earlier.file_.id ? *after - std::min(*before, *after) : 0;
+  if (before && after) return *after - std::min(*before, *after);
+  if (journal_ || earlier.journal_) return 0;
+  if (has_unseen_checkpoint(earlier, suspects)) return std::nullopt;
+  return wal_ ? wal_->commits_since(earlier.wal_) : 0;
 }
 
 SuspectPages InnerDatabase::suspects(const InnerDatabase& earlier,

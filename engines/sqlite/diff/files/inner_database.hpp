@@ -45,7 +45,9 @@ class InnerDatabase final : public PageSource {
   // For the state before one commit of the volume.
   SuspectPages follow(InnerDatabase& earlier, const WrittenRanges& written);
   // After compare_with(), returns how many transactions lie between the two, at least.
-  std::uint64_t transactions_since(const InnerDatabase& earlier) const;
+  // Returns nullopt if some were in a WAL that is gone.
+  std::optional<std::uint64_t> transactions_since(InnerDatabase& earlier,
+                                                  const SuspectPages& suspects);
   // After follow(), makes it the next earlier state, which this image will have.
   void become_earlier(VolumeImage& image);
 
@@ -54,6 +56,7 @@ class InnerDatabase final : public PageSource {
 
  private:
   void load();
+  bool has_unseen_checkpoint(InnerDatabase& earlier, const SuspectPages& suspects);
   bool continue_wal(const InnerDatabase& earlier, const WrittenRanges& written);
   SuspectPages suspects(const InnerDatabase& earlier, const std::vector<ByteRange>& ranges) const;
 
