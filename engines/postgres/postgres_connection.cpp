@@ -16,6 +16,9 @@
 namespace quorate {
 namespace {
 
+// Or lastval() and currval() would return the id of another client's row.
+constexpr const char* kForgetLastIds = "DISCARD SEQUENCES";
+
 // How long a statement may run before it is asked whether it may go on.
 constexpr int kSliceMs = 10;
 // libpq keeps as much memory as the largest row has needed.
@@ -115,11 +118,13 @@ Result<void> PostgresConnection::send_begin(const std::string& sql) {
 }
 
 Result<void> PostgresConnection::send_rollback() {
-  if (auto sent = send_command("ROLLBACK"); !sent || !is_pooled_) return sent;
+  if (auto sent = send_command("ROLLBACK"); !sent) return sent;
+  if (auto sent = send_command(kForgetLastIds); !sent || !is_pooled_) return sent;
   return send_unlock();
 }
 
 Result<void> PostgresConnection::send_reset() {
+  if (auto sent = send_command(kForgetLastIds); !sent) return sent;
   if (!is_pooled_) return send_command("RESET ALL");
   if (auto sent = send_cleanup(); !sent) return sent;
   // The pooler has set it for this client, and would take the reset for the client's wish.

@@ -109,3 +109,14 @@ def test_a_table_that_is_rewritten_meanwhile_does_not_look_empty(two, way):  # n
         results = one.post("/v1/queries", {"queries": [{"sql": count}] * 2}).json()["results"]
     migration.join()
     assert results[0]["rows"] == [[1]]
+
+
+def test_a_client_does_not_get_the_last_id_of_another(two):  # noqa: F811
+    one, _ = two
+    one.must_write("CREATE TABLE parent (id SERIAL PRIMARY KEY)", "CREATE TABLE child (parent BIGINT)")
+    parent, child = "INSERT INTO parent DEFAULT VALUES", "INSERT INTO child VALUES (lastval())"
+    for _ in range(10):
+        one.must_write(parent, child)
+        assert "lastval" in one.write(child).json()["detail"]
+        assert not one.write(parent, "SELECT 1 / 0").ok
+        assert "lastval" in one.write(child).json()["detail"]
