@@ -164,8 +164,12 @@ void ApiClient::continue_from(const ApiClient& other) {
   next_learning_ = other.next_learning_;
 }
 
-Result<JsonTree> ApiClient::send_transaction(std::string json, const std::string& key) {
-  return send({.path = "/v1/transactions", .body = std::move(json), .idempotency_key = key});
+Result<JsonTree> ApiClient::send_transaction(std::string json, const std::string& key,
+                                             bool is_key_new) {
+  return send({.path = "/v1/transactions",
+               .body = std::move(json),
+               .idempotency_key = key,
+               .is_key_new = is_key_new});
 }
 
 Result<void> ApiClient::stream_query(const std::string& sql, ResultLines::Take take) {

@@ -54,7 +54,7 @@ class ApiClient {
   // Sends the bytes of a file with PUT and without a key, so only once.
   Result<JsonTree> put_file(const std::string& path, const std::string& file);
   // Sends the JSON of a transaction with the caller's idempotency key.
-  Result<JsonTree> send_transaction(std::string json, const std::string& key);
+  Result<JsonTree> send_transaction(std::string json, const std::string& key, bool is_key_new);
   // Runs a query of any size, and passes on its result as it arrives. Once that has begun, no other
   // node is tried.
   Result<void> stream_query(const std::string& sql, ResultLines::Take take);

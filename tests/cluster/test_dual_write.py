@@ -171,10 +171,12 @@ def test_the_mode_is_switched_by_a_setting_and_a_node_with_another_one_stops(mak
     assert cluster["n3"].process.wait(PATIENCE_S) != 0 and "config set mode" in cluster["n3"].log_tail()
 
 
-def test_the_shell_knows_that_a_refused_write_is_not_applied(make_cluster):
+@pytest.mark.parametrize("command", ["INSERT INTO item VALUES (1, 'x')", ".import --header-line 0 {} item"])
+def test_the_shell_knows_that_a_refused_write_is_not_applied(make_cluster, tmp_path, command):
+    (tmp_path / "rows.csv").write_text("1,x\n")
     cluster = make_cluster(flags=DUAL_WRITE)
     cluster["n1"].must_write(TABLE)
     cluster.others(cluster.leader())[0].kill()
-    said = quorate("sql", "--url", ",".join(node.url for node in cluster), "INSERT INTO item VALUES (1, 'x')",
+    said = quorate("sql", "--url", ",".join(node.url for node in cluster), command.format(tmp_path / "rows.csv"),
                    status=1, timeout_s=90).stderr
     assert "nothing was written" in said.splitlines()[-1] and "may have been applied" not in said

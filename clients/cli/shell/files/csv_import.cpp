@@ -74,9 +74,12 @@ class Importer {
       next_line_ = lines.front();
     }
     body += "]}";
+    // Otherwise an interrupted import has sent these rows.
+    const bool is_key_new = state_.sent.rows <= state_.committed.rows;
     state_.sent = batch.prefix;
     journal_.save(state_);
-    Result<JsonTree> receipt = server_.send_transaction(std::move(body), state_.next_key());
+    Result<JsonTree> receipt =
+        server_.send_transaction(std::move(body), state_.next_key(), is_key_new);
     if (receipt) {
       note_commit(state_, *receipt, target_);
       create_.clear();

@@ -113,7 +113,7 @@ Result<void> allow_unfit_rows(ApiClient& server, DumpedObject& table) {
     return std::ranges::find(unfit->null_columns, column) != unfit->null_columns.end();
   };
   table.definition = with_not_null_as_check(table.definition, holds_null) +
-                     "-- Some of these rows do not fit the table's constraints.\n"
+                     "-- Some of these rows may not fit the table's constraints.\n"
                      "PRAGMA ignore_check_constraints=ON;\n";
   table.end = "PRAGMA ignore_check_constraints=OFF;\n";
   return {};
