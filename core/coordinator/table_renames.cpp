@@ -42,6 +42,24 @@ void follow_renames(const Transaction& transaction, TableAccess& tables) {
   }
 }
 
+// A claim brings these permissions to many databases, so they cannot follow a rename in one of
+// them.
+Result<void> check_claimed(const Transaction& transaction, const User& user) {
+  const SharedValue<Rights> rights = user.rights();
+  if (!rights || user.tables.empty()) return {};
+  TableAccess followed = user.tables;
+  follow_renames(transaction, followed);
+  for (const auto& [table, access] : followed) {
+    if (access >= rights->on(table)) continue;
+    return fail(
+        ErrorCode::not_permitted,
+        "The new name " + table +
+            " would open a table to the tokens of an identity provider. First give their "
+            "user the same permission for it as for the former name, with `quorate user set`.");
+  }
+  return {};
+}
+
 class RenamingWrite : public std::enable_shared_from_this<RenamingWrite> {
  public:
   RenamingWrite(Cluster& cluster, Transaction transaction, WriteOptions options, SendWrite send,
@@ -79,12 +97,16 @@ class RenamingWrite : public std::enable_shared_from_this<RenamingWrite> {
   void change_accounts(Accounts accounts) {
     AccountsChange change{.version = accounts.version() + 1};
     reversal_ = {.version = change.version + 1};
+    Result<void> is_safe;
     accounts.users().for_each([&](const std::string& name, const User& user) {
       if (!uses_grants(options_.database)) follow(name, user, change.users, reversal_.users);
       if (const Grant* const grant = accounts.grants_of(name).find(options_.database))
         follow(grant->key, *grant, change.grants, reversal_.grants);
-      return true;
+      else if (options_.context.may_be_claimed)
+        is_safe = check_claimed(transaction_, user);
+      return is_safe.has_value();
     });
+    if (!is_safe) return done_(fail(is_safe));
     if (change.users.empty() && change.grants.empty())
       return send_(std::move(transaction_), std::move(options_), std::move(done_));
     accounts.apply(change);

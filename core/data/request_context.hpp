@@ -30,6 +30,9 @@ struct RequestContext {
   SharedValue<Login> login = {};
   // Tells the user from earlier ones of that name.
   std::string account_mark = {};
+  // Other clients' tokens may bring their users' permissions in `main` to this request's database.
+  // Only in the process that the client is connected to.
+  bool may_be_claimed = false;
 
   // Who owns idempotency keys and open transactions.
   std::string account() const { return user + account_mark; }

@@ -314,6 +314,11 @@ Authenticator::FirstLook Authenticator::identify_among(const KnownAccounts& acco
                                                 request.context.id, outcome_unseen(request))));
 }
 
+bool Authenticator::accepts_database_claims() const {
+  const std::shared_ptr<JwtVerifier> jwt = options_.jwt();
+  return jwt && jwt->has_database_claims();
+}
+
 // The client has proved to be this user, or to have this JWT. `credential` says how. Other nodes
 // see only the login, and check it again like any other.
 Authenticator::FirstLook Authenticator::log_in(const KnownAccounts& accounts, Login login,

@@ -70,6 +70,9 @@ class Authenticator {
   // Records who has changed the cluster and how, or tried to.
   void note_change(const HttpRequest& request, const HttpResponse& response);
 
+  // Whether the tokens of an identity provider name databases.
+  bool accepts_database_claims() const;
+
   // Whether somebody has to log in although there are no users yet. Then a first one must be made.
   bool has_admin_token() const { return !options_.admin_token.empty(); }
   bool needs_first_user() const {

@@ -27,6 +27,9 @@ class JwtVerifier {
   // Never waits. The error says what is wrong with the token, without repeating it.
   Result<JwtLogin> check(std::string_view token);
 
+  bool has_database_claims() const {
+    return !options_.database_claim.empty() || options_.format == JwtFormat::libsql;
+  }
   // Whether the token may be signed with a key that was published after the keys were read.
   bool lacks_key_of(std::string_view token) const;
   // Waits until the keys have been read again, or for at most 10 s.

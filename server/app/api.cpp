@@ -426,6 +426,8 @@ std::optional<HttpResponse> Api::admit(HttpRequest& request, Authenticator::Foun
   RequestContext& context = request.context;
   context.user = identity->user;
   context.account_mark = std::move(identity->account_mark);
+  context.may_be_claimed =
+      uses_grants(request.database_id) && services_.process.authenticator.accepts_database_claims();
   request.is_of_tenant = !identity->cluster_role;
   if (request.database->is_deleted())
     return refusal(request, unknown_database(request.database_name));

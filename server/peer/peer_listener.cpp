@@ -9,6 +9,8 @@
 #include <boost/asio/use_awaitable.hpp>
 #include <utility>
 
+#include "server/http/local_user.hpp"
+
 namespace quorate {
 
 namespace asio = boost::asio;
@@ -31,6 +33,18 @@ std::string host_of(const tcp::socket& socket) {
   boost::system::error_code code;
   const tcp::endpoint endpoint = socket.remote_endpoint(code);
   return code ? std::string("an unknown address") : endpoint.address().to_string();
+}
+
+// Without certificates, a port on loopback would give every user of the machine a copy of the data.
+std::optional<PeerRefusal> check_local_user(const tcp::socket& socket, const tcp::endpoint& own) {
+  boost::system::error_code ignored;
+  if (!own.address().is_loopback() || is_from_own_user(socket.remote_endpoint(ignored), own))
+    return std::nullopt;
+  return PeerRefusal{.status = 403,
+                     .code = "not_permitted",
+                     .detail =
+                         "Without certificates, a peer on loopback must run as root, or as "
+                         "the system user of this node."};
 }
 
 }  // namespace
@@ -92,9 +106,9 @@ asio::awaitable<void> PeerListener::welcome(tcp::socket socket) {
   const ParsedIntroduction caller_says = co_await introduction(pending, caller);
   if (pending.is_over()) co_return;
   std::optional<PeerRefusal> refusal;
-  if (!caller_says) {
-    refusal = caller_says.error();
-  } else {
+  if (!options_.tls) refusal = check_local_user(pending->socket(), endpoint_);
+  if (!refusal && !caller_says) refusal = caller_says.error();
+  if (!refusal) {
     PeerHello hello = caller_says->hello;
     hello.certificate = pending->certificate();
     refusal = check_certificate(hello.certificate.node, hello);

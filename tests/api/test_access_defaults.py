@@ -10,6 +10,7 @@ from conftest import Server, assert_problem
 from tenants import ADMIN, access, bearer, create, must, send, serving_tenants, token_of, write
 
 from tests.harness import commands
+from tests.harness.ports import free_port
 
 
 @pytest.fixture(scope="module")
@@ -74,6 +75,8 @@ def test_an_index_of_words_needs_the_permission_of_its_content(server):
                       "CREATE VIRTUAL TABLE own USING fts5(note)", "INSERT INTO five (five) VALUES ('rebuild')")
     tables = ("five", "five_data", "four", "viewed", "words", "own")
     assert [table for table in tables if may_read(server, who, table)] == ["own"]
+    server.must_write("DROP TABLE viewed", "DROP VIEW all_wages", "ALTER TABLE wages RENAME TO earnings")
+    assert [table for table in ("five_data", "words", "own") if may_read(server, who, table)] == ["own"]
 
 
 def test_only_what_is_named_changes(server):
@@ -140,7 +143,9 @@ def backed_up(server):
 def test_a_restore_brings_back_nothing_that_was_revoked(tmp_path):
     with serving_tenants(tmp_path, "--backup-to", str(tmp_path / "backup"), *EVERY) as server:
         logins = {name: user(server, name, role="write") for name in ("kept", "leaked", "removed", "demoted")}
+        must(server.put("/v1/settings/jwt-role", {"value": "kept:team=a\ndemoted:team=b"}))
         point = backed_up(server)
+        must(server.put("/v1/settings/jwt-role", {"value": "kept:team=a\nintruder:*"}))
         leaked = next(each["id"] for each in must(server.get("/v1/tokens"))["tokens"] if each["user"] == "leaked")
         must(send(server, "DELETE", f"/v1/tokens/{leaked}"))
         must(send(server, "DELETE", "/v1/users/removed"))
@@ -151,6 +156,7 @@ def test_a_restore_brings_back_nothing_that_was_revoked(tmp_path):
     assert all(word in done.stdout for word in (leaked, "the user removed", "permissions of demoted")), done
     restored = Server(tmp_path, "--db", str(tmp_path / "restored.db"), "--admin-token-file", "admin-token").start()
     try:
+        assert must(restored.get("/v1/settings/jwt-role", headers=bearer(ADMIN)))["value"] == "kept:team=a"
         assert {name: access(restored, "main", who) for name, who in logins.items()} == {
             "kept": "write", "leaked": "refused", "removed": "refused", "demoted": "read", "intruder": "refused"}
     finally:
@@ -163,3 +169,22 @@ def test_the_first_token_goes_to_a_file_of_its_own(make_server):
     server.wait_for(lambda: "admin-token.key" in server.log())
     [file] = server.folder.rglob("admin-token.key")
     assert stat.S_IMODE(file.stat().st_mode) == 0o600 and file.read_text().strip() not in server.log()
+
+
+@pytest.mark.skipif(os.geteuid() != 0, reason="needs another system user")
+def test_without_certificates_other_users_of_the_machine_are_no_peers(make_server):
+    address = f"127.0.0.1:{free_port()}"
+    make_server("--node-id", "n1", "--peer-listen", address, "--cluster", f"n1={address}")
+    said = {user: commands.run("curl", "-s", "--noproxy", "*", f"http://{address}/", user=user, cwd="/").stdout
+            for user in ("nobody", "root")}
+    assert "system user" in said["nobody"] and said["root"] and "system user" not in said["root"]
+
+
+def test_a_tenant_cannot_fill_the_disk_with_the_forks_of_restores(server):
+    create(server, "small")
+    who = user(server, "owner", role="none", databases={"small": {"role": "admin"}})
+    file = server.get("/db/small/v1/backup").content
+    headers = {**who, "Content-Type": "application/octet-stream"}
+    restores = [server.session.post(f"{server.url}/db/small/v1/restore", data=file, headers=headers, timeout=60)
+                for _ in range(6)]
+    assert [each.ok for each in restores] == [True] * 5 + [False] and "5 forks" in restores[-1].text

@@ -224,3 +224,15 @@ def test_grants_and_limited_tokens_survive_a_restart(server):
     assert must(server.get("/v1/users")) == users
     assert everywhere(server, who) == ["read", "unknown", "write"]
     assert everywhere(server, limited) == ["read", "unknown", "unknown"]
+
+
+def test_a_rename_does_not_open_a_table_to_a_claim(server):
+    must(server.put("/v1/users/editor", {"role": "write", "tables": {"salaries": "none"}}))
+    must(write(server, "shop", "CREATE TABLE salaries (amount)"))
+    rename = "ALTER TABLE salaries RENAME TO pay"
+    assert "user set" in assert_problem(write(server, "shop", rename), 403, "not_permitted")["detail"]
+    must(server.put("/v1/users/editor", {"role": "write", "tables": {"salaries": "none", "pay": "none"}}))
+    must(write(server, "shop", rename))
+    who = bearer(KEY.token(app={"tenant": "shop"}))
+    assert_problem(server.post("/db/shop/v1/query", {"sql": "SELECT * FROM pay"}, headers=who), 403, "not_permitted")
+    must(server.put("/v1/users/editor", {"role": "write", "tables": {}}))

@@ -111,6 +111,8 @@ StatementReach whole_reach(sqlite3* database, const std::string& sql, StatementR
   for (std::size_t i = 0; i < told.reads.size(); ++i) {
     const std::optional<std::string> source = content_source_of(database, told.reads[i]);
     const std::optional<ListedTable> listed = source ? find_table(database, *source) : std::nullopt;
+    // Its content was renamed or dropped, so its words may be those of any table.
+    told.reads_schema |= source && !listed;
     if (listed && listed->type != "view") add(told.reads, listed->name);
     if (listed && listed->type == "view")
       told = with_opened_tables(database, "SELECT * FROM main." + quoted_name(*source),

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/volumes/fork_name.hpp"
+#include "core/catalog/catalog.hpp"
 #include "core/util/digest.hpp"
 #include "core/util/random_number.hpp"
 #include "server/api/database_description.hpp"
@@ -143,6 +144,23 @@ class DatabaseCreation {
   DatabaseId id_ = random_number() | 1U;
 };
 
+// A database's own admin cannot delete forks, and would outgrow its size limit with them.
+Result<void> check_room_for_fork(const ClusterServices& services, const std::string& name) {
+  constexpr std::size_t kMostForks = 5;
+  const Result<DatabaseDirectory*> directory = services.databases.directory();
+  const std::shared_ptr<const Catalog> catalog =
+      directory ? (*directory)->known_catalog() : nullptr;
+  if (!catalog) return {};
+  const std::string start = volume::start_of_fork_names(name, volume::kBeforeRestore);
+  std::size_t forks = 0;
+  for (const auto& [id, record] : catalog->records())
+    forks += record.info.name.starts_with(start) ? 1 : 0;
+  if (forks < kMostForks) return {};
+  return fail(ErrorCode::limit_exceeded, "Earlier restores have left " + std::to_string(forks) +
+                                             " forks named " + start +
+                                             "... Ask an admin of the cluster to delete one.");
+}
+
 }  // namespace
 
 awaitable<Result<DatabaseInfo>> create_database(const ClusterServices& services,
@@ -155,6 +173,9 @@ awaitable<Result<DatabaseInfo>> create_database(const ClusterServices& services,
 
 awaitable<Result<std::string>> fork_before_restore(const ClusterServices& services,
                                                    const HttpRequest& request, std::string name) {
+  if (request.is_of_tenant) {
+    if (auto room = check_room_for_fork(services, name); !room) co_return fail(room);
+  }
   const NewDatabase fork{.name = volume::new_fork_name(name, volume::kBeforeRestore), .from = name};
   DatabaseCreation creation(services, request, fork, std::nullopt);
   if (auto forked = co_await creation.run(); !forked) co_return fail(forked);

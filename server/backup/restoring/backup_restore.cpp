@@ -47,6 +47,7 @@ std::string revoke_as_later(BackupReader& reader, Index index, Catalog& catalog)
   if (revoked.texts.empty()) return {};
   ClusterRecord cluster = catalog.cluster();
   cluster.accounts.apply(revoked.change);
+  cluster.settings = revoked.settings;
   catalog.set_cluster(std::move(cluster));
   std::string lines = "These were revoked or changed after that point, and do not come back:\n";
   for (const std::string& text : revoked.texts) lines += "  " + text + "\n";

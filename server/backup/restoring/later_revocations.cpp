@@ -1,6 +1,7 @@
 #include "server/backup/restoring/later_revocations.hpp"
 
 #include <algorithm>
+#include <ranges>
 
 #include "server/access/account_marks.hpp"
 #include "server/joining/admission_records.hpp"
@@ -70,12 +71,33 @@ void revoke_from_user(const User& user, const Catalog& at_point, const Catalog& 
   });
 }
 
+// Without any rule, a token logs in as the user that it names, so the later rules apply instead.
+void revoke_jwt_rules(const ClusterSettings& latest, Revocations& found) {
+  constexpr const char* kName = "jwt-role";
+  const auto restored = found.settings.values.find(kName);
+  const auto later = latest.values.find(kName);
+  if (restored == found.settings.values.end()) return;
+  const std::string later_rules = later == latest.values.end() ? "" : later->second;
+  std::string kept;
+  for (const auto line : std::views::split(restored->second, '\n')) {
+    const std::string rule(line.begin(), line.end());
+    if (('\n' + later_rules + '\n').contains('\n' + rule + '\n'))
+      kept += (kept.empty() ? "" : "\n") + rule;
+    else
+      found.texts.push_back("the jwt-role " + rule);
+  }
+  restored->second = kept.empty() ? later_rules : kept;
+  if (restored->second.empty()) found.settings.values.erase(restored);
+}
+
 }  // namespace
 
 Revocations later_revocations(const Catalog& at_point, const Catalog& at_end) {
   const Accounts& restored = at_point.cluster().accounts;
   const Accounts& latest = at_end.cluster().accounts;
-  Revocations found{.change = {.version = restored.version() + 1}};
+  Revocations found{.change = {.version = restored.version() + 1},
+                    .settings = at_point.cluster().settings};
+  revoke_jwt_rules(at_end.cluster().settings, found);
   restored.users().for_each([&](const std::string&, const User& user) {
     revoke_from_user(user, at_point, at_end, found);
     return true;

@@ -11,12 +11,13 @@ namespace quorate {
 
 struct Revocations {
   AccountsChange change;
+  ClusterSettings settings = {};
   // For the user, such as "the token 3f9a of ann".
   std::vector<std::string> texts = {};
 };
 
-// Returns the change that leaves of the accounts at the point what those at the backup's end still
-// allow.
+// Returns the change that leaves of the accounts and JWT rules at the point what those at the
+// backup's end still allow.
 Revocations later_revocations(const Catalog& at_point, const Catalog& at_end);
 
 }  // namespace quorate
