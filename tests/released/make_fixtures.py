@@ -20,6 +20,7 @@ from collections.abc import Callable
 import shop
 from deployment import BACKUPS, HISTORY_FLAGS, PORTS_PER_FIXTURE, Deployment
 from joined import STORED_DIRECTORY, move_settings
+from key_scenarios import keys_stopped
 from recording import Recording
 from stored import Stored
 from upgrade_scenarios import UPGRADES
@@ -240,7 +241,7 @@ def main() -> None:
     if "mount" in commands:
         scenarios.append(("joined", joined_killed))
     if "volume" in commands:
-        scenarios += [("embedded", volume_stopped), ("processes", volume_killed)]
+        scenarios += [("embedded", volume_stopped), ("processes", volume_killed), ("embedded", keys_stopped)]
     if arguments.commit == "9742d606":
         scenarios += UPGRADES
     for number, (start, scenario) in enumerate(scenarios):
