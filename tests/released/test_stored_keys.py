@@ -6,9 +6,7 @@ import pytest
 from key_scenarios import writes
 from stored import Stored, without_nodes
 
-# Their statements differ from those of 1.0, or their values are refused now.
-CHANGED = ["upsert_with_version", "spelled_date", "no_number"]
-UNCHANGED = [name for name in writes("") if name not in CHANGED]
+NAMES = list(writes(""))
 
 
 @pytest.fixture(scope="module")
@@ -37,11 +35,11 @@ def retry(cluster, name, is_reordered):
     return "replayed"
 
 
-@pytest.mark.parametrize("name", UNCHANGED)
+@pytest.mark.parametrize("name", NAMES)
 def test_the_same_bytes_get_the_first_response(cluster, name):
     assert retry(cluster, name, is_reordered=False) == "replayed"
 
 
-@pytest.mark.parametrize("name", UNCHANGED)
+@pytest.mark.parametrize("name", NAMES)
 def test_another_order_is_never_said_to_be_not_applied(cluster, name):
     assert retry(cluster, name, is_reordered=True) in ("replayed", "unknown")
