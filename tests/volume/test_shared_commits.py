@@ -68,3 +68,26 @@ def test_it_is_undone_only_if_it_is_narrowed(volume, mode):
         for connection in (one, other):
             connection.run(f"PRAGMA journal_mode = {mode}", "SELECT * FROM visit")
         check_undo(volume, *share_a_commit(volume, write))
+
+
+@pytest.mark.parametrize("checkpoint", ["PASSIVE", "TRUNCATE"])
+def test_a_wal_that_restarts_within_it_hides_no_transaction(volume, checkpoint):
+    with contextlib.closing(Connection(volume.path)) as one, contextlib.closing(Connection(volume.path)) as other:
+        def write(member):
+            other.run(f"INSERT INTO visit VALUES ({member})", f"PRAGMA wal_checkpoint({checkpoint})")
+            one.run(f"DELETE FROM member WHERE id = {member}")
+
+        volume.sqlite(f"PRAGMA journal_mode = wal; {SCHEMA}")
+        for connection in (one, other):
+            connection.run("SELECT * FROM visit")
+        check_undo(volume, *share_a_commit(volume, write))
+
+
+def test_a_wal_that_is_deleted_within_it_hides_no_transaction(volume):
+    """Each process is the last to close the database, as with PHP."""
+    def write(member):
+        volume.sqlite(f"INSERT INTO visit VALUES ({member})")
+        volume.sqlite(f"DELETE FROM member WHERE id = {member}")
+
+    volume.sqlite(f"PRAGMA journal_mode = wal; {SCHEMA}")
+    check_undo(volume, *share_a_commit(volume, write))
