@@ -81,7 +81,7 @@ def test_values_are_text_that_the_clients_parser_takes(db):
         ["2", "1.5", "-1", "Infinity", '"no JSON"', None, "\\x01", "2"]]
     assert [column["type"] for column in shape.schema.values()] == [
         "int4", "int4", "int8", "float8", "json", "bytea", "text", "text"]
-    assert "not_null" not in shape.schema["big"]
+    assert shape.schema["big"]["not_null"]
 
 
 @pytest.mark.parametrize("definition", ["(a, b)", "(a, b, PRIMARY KEY (b, a))", "(a COLLATE NOCASE PRIMARY KEY, b)"])

@@ -56,10 +56,8 @@ std::string schema_header(const Shape& shape, const TableDescription& descriptio
     JsonTree& entry = schema[column.name] = {{"type", shape.types[i].name}};
     if (std::ranges::count(shape.key, i) != 0)
       entry["pk_index"] = std::max(column.key_position, 1U) - 1;
-    // See append_shape_value(): an int8 may be sent as null although it is not NULL.
     const ColumnDescription* const described = description.find_column(column.name);
-    if (described != nullptr && described->not_null && shape.types[i].name != "int8")
-      entry["not_null"] = true;
+    if (described != nullptr && described->not_null) entry["not_null"] = true;
   }
   // A header must be ASCII.
   return schema.dump(-1, ' ', true, JsonTree::error_handler_t::replace);
