@@ -7,6 +7,8 @@ from key_scenarios import writes
 from stored import Stored, without_nodes
 
 NAMES = list(writes(""))
+# 1.0 stored only a digest of the statement, which has other values now, or is refused.
+CONVERTED = ["spelled_date", "no_number"]
 
 
 @pytest.fixture(scope="module")
@@ -36,8 +38,8 @@ def retry(cluster, name, is_reordered):
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_the_same_bytes_get_the_first_response(cluster, name):
-    assert retry(cluster, name, is_reordered=False) == "replayed"
+def test_the_same_bytes_get_the_first_response_unless_their_values_are_converted(cluster, name):
+    assert retry(cluster, name, is_reordered=False) == ("unknown" if name in CONVERTED else "replayed")
 
 
 @pytest.mark.parametrize("name", NAMES)
