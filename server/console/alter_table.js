@@ -62,9 +62,9 @@ export function RenameTable({ session, table, tables, onClose, onAltered }) {
     <${FormDialog} title=${`Rename ${table.name}`} action="Rename" isReady=${isReady} onSubmit=${rename}
                    onClose=${onClose}>
       <${TextField} label="New name" value=${typed} onChange=${setTyped} />
-      <p>Its indexes, triggers, views, foreign keys, permissions and history follow.</p>
+      <p>Its indexes, triggers, views, foreign keys, permissions, history and webhooks follow.</p>
       ${!session.isPostgres && html`
-        <div class="message is-warning">Webhooks and feeds keep the old name. Change them too.</div>`}
+        <div class="message is-warning">Programs that read its feed need the new name.</div>`}
       <${VirtualUsers} session=${session} table=${table} tables=${tables} />
       <${Statements} statements=${isReady ? [sql] : []} />
     <//>`;

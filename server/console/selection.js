@@ -1,12 +1,12 @@
 // What the user can do with the selected rows: copy, export and delete them.
 import { useEffect, useState } from "./preact_hooks.js";
-import { Problem, writeStatements } from "./api.js";
+import { get, Problem, writeStatements } from "./api.js";
 import { Consequences, useConsequences } from "./consequences.js";
 import { FORMULA_NOTE, useExport } from "./export.js";
 import { selectRows, withKeysOf } from "./row_query.js";
 import { visibleColumns } from "./schema.js";
 import { FormDialog, html, plural, ProblemBox, useAction } from "./ui.js";
-import { isBlob, keyColumns, quoted, valueText } from "./values.js";
+import { isBlob, isSame, keyColumns, quoted, rowPath, valueText } from "./values.js";
 
 /** @import { Row, Session, Table } from "./schema.js" */
 
@@ -43,17 +43,41 @@ async function copyRows(table, rows) {
     throw new Problem({ title: "Nothing was copied", detail: "The browser refuses. Export the rows instead." });
 }
 
+/** @type {(table: Table, row: Row) => Error} */
+function changedBySomebody(table, row) {
+  const label = keyColumns(table).map((/** @type {string} */ name) => valueText(row[name])).join(", ");
+  return new Problem({
+    title: `Somebody else has changed or deleted row ${label}`,
+    detail: "Nothing was deleted. Cancel, and check the rows.",
+  });
+}
+
+/** @type {(table: Table, row: Row, signal: AbortSignal) => Promise<void>} */
+async function compareWithStored(table, row, signal) {
+  const path = rowPath(table, row);
+  if (path === null) return;
+  const stored = await get(path, signal).catch((error) => {
+    throw error.code === "not_found" ? changedBySomebody(table, row) : error;
+  });
+  if (visibleColumns(table).some(({ name }) => !isSame(row[name], stored[name]))) throw changedBySomebody(table, row);
+}
+
 /**
- * Deletes all of the rows or none, and only if they are still as the user has seen them. JSON and BLOBs are not
- * compared.
+ * Deletes all of the rows or none, and only if they are still as the user has seen them. The transaction cannot
+ * compare JSON and BLOBs, so those are read again just before it.
  * @type {(isPostgres: boolean, table: Table, rows: Row[], signal: AbortSignal) => Promise<void>}
  */
 async function deleteRows(isPostgres, table, rows, signal) {
   const compared =
     visibleColumns(table).filter(({ type }) => (isPostgres ? COMPARABLE.test(type) : !/JSON/i.test(type)));
+  /** @type {(row: Row) => string[]} */
+  const comparedIn = (row) => compared.map(({ name }) => name).filter((name) => !isBlob(row[name]));
+  for (const row of rows) {
+    if (comparedIn(row).length < visibleColumns(table).length) await compareWithStored(table, row, signal);
+  }
   const checks = rows.map((row) => {
     const key = withKeysOf(table, [row]);
-    const names = compared.map(({ name }) => name).filter((name) => !isBlob(row[name]));
+    const names = comparedIn(row);
     const same = names.map((name) => ` AND ${quoted(name)} IS NOT DISTINCT FROM ?`).join("");
     const params = [...key.params ?? [], ...names.map((name) => row[name])];
     return { sql: `SELECT 1 FROM ${quoted(table.name)} WHERE ${key.sql}${same}`, params, expect_rows: 1 };
@@ -64,12 +88,7 @@ async function deleteRows(isPostgres, table, rows, signal) {
     await writeStatements([...checks, { ...where, sql }], signal);
   } catch (error) {
     const { code, statement } = /** @type {{code?: string, statement: number}} */ (error);
-    if (code !== "row_count_mismatch") throw error;
-    const label = keyColumns(table).map((/** @type {string} */ name) => valueText(rows[statement][name])).join(", ");
-    throw new Problem({
-      title: `Somebody else has changed or deleted row ${label}`,
-      detail: "Nothing was deleted. Cancel, and check the rows.",
-    });
+    throw code === "row_count_mismatch" ? changedBySomebody(table, rows[statement]) : error;
   }
 }
 

@@ -52,6 +52,25 @@ def test_selected_rows_are_copied_exported_and_deleted(server, shop):  # noqa: F
     assert server.rows("SELECT id FROM sale WHERE id < 6 ORDER BY id") == [[1], [5]]
 
 
+@pytest.mark.sqlite_only
+@pytest.mark.parametrize("change", ["doc = '{\"a\":2}'", "bytes = x'02'"], ids=["json", "blob"])
+def test_a_selected_row_is_kept_if_only_its_document_or_blob_has_changed(server, shop, change):  # noqa: F811
+    server.must_write("DROP TABLE IF EXISTS file", "CREATE TABLE file (id INTEGER PRIMARY KEY, doc JSON, bytes BLOB)",
+                      "INSERT INTO file VALUES (1, '{\"a\": 1.50}', x'01'), (2, '{\"a\": 1.50}', x'01')")
+    page = shop("tables/file")
+    tick(page, "Select row 1")
+    page.press("Delete")
+    page.press("Delete")
+    page.wait(f"{NO_DIALOG} && !document.querySelector('.selection')")
+    tick(page, "Select row 2")
+    page.press("Delete")
+    page.wait_text("Delete 1 row of file?")
+    server.must_write(f"UPDATE file SET {change}")
+    page.press("Delete")
+    page.wait_text("Somebody else has changed or deleted row 2")
+    assert server.rows("SELECT id FROM file") == [[2]]
+
+
 def test_an_export_has_all_matching_rows_in_their_order(server, shop):  # noqa: F811
     server.must_write("WITH RECURSIVE n(i) AS (SELECT 121 UNION ALL SELECT i + 1 FROM n WHERE i < 9000) "
                       "INSERT INTO sale (id, customer_id, note) SELECT i, 1 + i % 2, 'Zoë € ' || i FROM n")
