@@ -138,6 +138,7 @@ export const pause = (time_ms, signal) =>
 // Response; by default it returns the parsed body.
 export async function write(method, path, { json, headers, signal, ...options }) {
   const identity = toJson([method, path, json ?? options.body ?? null, headers ?? null, login?.authorization ?? null]);
+  let isUnknown = undecided.has(identity);
   const key = undecided.get(identity) ?? newKey();
   const deadline = performance.now() + RETRY_TIME_MS;
   undecided.set(identity, key);
@@ -149,10 +150,12 @@ export async function write(method, path, { json, headers, signal, ...options })
       undecided.delete(identity);
       return result;
     } catch (error) {
-      const isUnknown = !(error instanceof Problem) || error.outcome === "unknown";
-      const mayRetry = error instanceof Problem && error.retryable && performance.now() < deadline;
-      if (!mayRetry) {
-        if (!isUnknown) undecided.delete(identity);
+      if (!(error instanceof Problem)) throw error;
+      // A temporary refusal says nothing about an earlier attempt.
+      isUnknown = error.outcome === "unknown" || (isUnknown && error.retryable && error.outcome !== "applied");
+      if (!error.retryable || performance.now() >= deadline) {
+        if (isUnknown) error.outcome = "unknown";
+        else undecided.delete(identity);
         throw error;
       }
     }

@@ -50,6 +50,8 @@ export function CellEditor({ table, path, row, column, isPostgres, onClose, onLe
   const form = useRef(null);
   // The row that the last conflict has told the user about.
   const theirs = useRef(null);
+  // The row with its ETag. A write whose outcome is unknown is repeated with that, or it would conflict with itself.
+  const tagged = useRef(null);
   const [before] = useState(() => row[name]);
   const [first] = useState(() => fieldOf(column, before));
   const [field, setField] = useState(first);
@@ -73,8 +75,9 @@ export function CellEditor({ table, path, row, column, isPostgres, onClose, onLe
     // The row may have been reloaded meanwhile, but the editor hides this cell.
     const seen = theirs.current ?? { ...row, [name]: before };
     // Pages of rows have no tags.
-    let read = await readRowIfThere(path, signal);
+    let read = tagged.current ?? await readRowIfThere(path, signal);
     if (read && isSame(read.row, seen)) {
+      tagged.current = read;
       try {
         if (isCounter(table, name) && typeof value !== "string") await correctCounter(table, seen, name, value, signal);
         else await write("PATCH", path, { json: { [name]: value }, headers: { "If-Match": read.version }, signal });
@@ -84,6 +87,7 @@ export function CellEditor({ table, path, row, column, isPostgres, onClose, onLe
         read = await readRowIfThere(path, signal);
       }
     }
+    tagged.current = null;
     theirs.current = read?.row;
     throw conflict(seen, read?.row);
   };

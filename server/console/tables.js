@@ -79,6 +79,8 @@ function Rows({ session, table, tables, rights, hasVersions, options, onChange, 
   const edit = (path, label) =>
     opening.run(async (signal) => setEditing({ path, label, read: await readRow(path, signal) }));
   const canWrite = rights?.canWrite ?? false;
+  // A cell that is being edited outlasts a failover.
+  const isShown = value && (!problem || (problem.retryable && value.query === String(query)));
   return html`
     <div class="toolbar">
       <${Filters} table=${table} filters=${filters} onChange=${(next) => onChange("where", next)} />
@@ -92,7 +94,7 @@ function Rows({ session, table, tables, rights, hasVersions, options, onChange, 
     <${Unreachable} live=${live} session=${session} />
     <${ProblemBox} problem=${problem} onRetry=${reload} />
     <${ProblemBox} problem=${opening.problem}><p>Reload to see the present rows.</p><//>
-    ${value && !problem && html`
+    ${isShown && html`
       <${RowGrid} key=${cursors.length} session=${session} table=${table} rows=${value.rows} query=${value.query}
                   order=${order} canEdit=${canWrite} onEdit=${edit} onChanged=${reload}
                   onOrder=${(next) => onChange("order", next ? [next] : [])} />`}

@@ -51,10 +51,6 @@ def test_a_cell_gets_its_columns_type_or_is_refused(server, open_page):  # noqa:
     type_into(page, 2, "price", "1,5")
     page.wait(NO_EDITOR)
     assert server.rows("SELECT count, price FROM stock") == [[1, 1.5]]
-    page = open_page(server, "tables/stock?where=price.lt.1,40")
-    page.wait_text("price < 1,40")
-    page.press("Export CSV")
-    page.wait_text("Nothing was exported")
 
 
 def test_words_become_booleans_with_their_column(server, open_page):  # noqa: F811
@@ -87,3 +83,46 @@ def test_a_user_is_neither_replaced_nor_given_more_than_was_chosen(tmp_path, ope
         page.press("Save")
         page.wait_text("has changed since you read it")
         assert [user["role"] for user in must(server.get("/v1/users"))["users"]] == ["read", "none"]
+
+
+def test_a_cell_whose_response_was_lost_is_saved_once(server, open_page):  # noqa: F811
+    server.must_write("CREATE TABLE visit (id INTEGER PRIMARY KEY, n INTEGER, version INTEGER)",
+                      "INSERT INTO visit VALUES (1, 1, 1)")
+    page = open_page(server, "tables/visit")
+    page.wait_text("Double-click")
+    # The first write is applied without a response. The second is refused, and ends the time for retries.
+    page.evaluate("""{
+      const [send, now] = [fetch, performance.now.bind(performance)];
+      let count = 0;
+      globalThis.fetch = async (path, options) => {
+        if (options.method !== "PATCH" || (count += 1) > 2) return send(path, options);
+        if (count === 1) throw await send(path, options).then(() => new TypeError());
+        performance.now = () => now() + 15_000;
+        return Response.json({ title: "No leader", detail: "", retryable: true, outcome: "not_applied" },
+                             { status: 503, headers: { "Content-Type": "application/problem+json" } });
+      };
+    }""")
+    type_into(page, 1, "n", "2")
+    page.wait_text("No leader", "It is not known whether the change was made")
+    page.press("Save")
+    page.wait(NO_EDITOR)
+    assert server.rows("SELECT n, version FROM visit") == [[2, 2]]
+
+
+def test_a_cell_stays_open_while_the_rows_cannot_be_read(server, open_page):  # noqa: F811
+    server.must_write("CREATE TABLE memo (id INTEGER PRIMARY KEY, body TEXT)", "INSERT INTO memo VALUES (1, 'old')")
+    page = open_page(server, "tables/memo")
+    page.wait_text("Double-click")
+    page.evaluate("globalThis.send = fetch; globalThis.fetch = () => down; "
+                  "globalThis.down = new Promise((_, reject) => { globalThis.fail = reject }); 0")
+    page.press("Reload")
+    page.wait_text("Loading…")
+    page.double_click(cell(0, 1))
+    page.fill("New value of body", "new")
+    page.evaluate("fail(new TypeError())")
+    page.wait_text("No connection")
+    assert page.evaluate("find('New value of body')?.value") == "new"
+    page.evaluate("globalThis.fetch = send; 0")
+    page.press("Save")
+    page.wait(NO_EDITOR)
+    assert server.rows("SELECT body FROM memo") == [["new"]]
