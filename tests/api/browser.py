@@ -6,6 +6,7 @@ import json
 import os
 import select
 import subprocess
+import threading
 import time
 import urllib.parse
 
@@ -38,11 +39,13 @@ class PageLeftError(Exception):
 
 
 class Browser:
-    """Use it as a context manager. One process serves many pages, which share nothing."""
+    """Use it as a context manager. One process serves many pages, which share nothing.
+    Each page may have a thread of its own."""
 
     def __init__(self, folder, program="chromium"):
         self.folder = folder
         self.program = program
+        self.lock = threading.Lock()
 
     def __enter__(self):
         to_browser, self.output = os.pipe()
@@ -77,11 +80,12 @@ class Browser:
         return number
 
     def call(self, method, session=None, **parameters):
-        number = self.send(method, session, **parameters)
-        deadline = time.monotonic() + TIMEOUT_S
-        while number not in self.answers:
-            self.receive(deadline - time.monotonic())
-        answer = self.answers.pop(number)
+        with self.lock:
+            number = self.send(method, session, **parameters)
+            deadline = time.monotonic() + TIMEOUT_S
+            while number not in self.answers:
+                self.receive(deadline - time.monotonic())
+            answer = self.answers.pop(number)
         if "error" in answer and answer["error"]["message"] == "Inspected target navigated or closed":
             raise PageLeftError(method)
         assert "error" not in answer, (method, answer["error"])
