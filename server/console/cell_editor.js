@@ -94,7 +94,9 @@ export function CellEditor({ table, path, row, column, isPostgres, onClose, onLe
   /** @param {Field} chosen */
   const save = async (chosen) => {
     const isSaved = chosen === first || await run(async (/** @type {AbortSignal} */ signal) => {
-      await change(await readField(name, chosen, before), signal);
+      // SQL corrects a counter, and converts nothing.
+      const target = isCounter(table, name) ? { name, type: "" } : column;
+      await change(await readField(target, chosen, before), signal);
       onChanged();
     });
     if (isSaved) onClose();

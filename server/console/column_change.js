@@ -18,6 +18,7 @@ const LITERAL = /^([-+]?\.?\d[\w.]*|x?'.*'|null|true|false|current_(date|time|ti
 // As in docs/reference/values.md.
 const TRUTHS = "'true', 'yes', 't', 'y'";
 const BOOLEANS = `${TRUTHS}, 'false', 'no', 'f', 'n'`;
+const SMALLEST_TIME = 1_000_000;
 
 /** @type {(name: string, words: string) => string} */
 const isOneOf = (name, words) => `lower(trim(${name})) IN (${words})`;
@@ -159,7 +160,13 @@ export function alteredValues(isPostgres, column, type) {
   const isNumber = `CAST(${name} AS NUMERIC) = ${name}`;
   const changes = `typeof(${name}) = 'text' AND ${isNumber} AND ` +
     `CAST(CAST(${name} AS NUMERIC) AS TEXT) <> ${name} COLLATE BINARY`;
-  if (/^(DATE|TIMESTAMP)/i.test(type)) return `${changes} OR ${name} NOTNULL AND date(${name}, 'auto') ISNULL`;
+  if (/^(DATE|TIMESTAMP)/i.test(type)) {
+    // date() alone also accepts 2024-02-30, 13:05 and the serial number of a spreadsheet.
+    const day = `substr(${name}, 1, 10)`;
+    const isDate = `date(${name}) NOTNULL AND date(${day}, '+0 days') IS ${day} AND trim(${name}) = ${name}`;
+    const isTime = `${isNumber} AND (${name} + 0 = 0 OR abs(${name}) >= ${SMALLEST_TIME})`;
+    return `${changes} OR ${name} NOTNULL AND NOT (${isDate} OR ${isTime})`;
+  }
   if (/INT/i.test(type)) return `${changes} OR CAST(${name} AS INTEGER) <> ${name}`;
   return isNumeric({ type }) ? `${changes} OR NOT ${isNumber}` : changes;
 }

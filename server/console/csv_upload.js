@@ -26,6 +26,27 @@ export function previewCsv(upload, signal) {
 }
 
 /**
+ * Returns each text as an import would pass it to the column: converted, or as it is if it does not fit.
+ * @type {(table: string, column: string, texts: string[], signal: AbortSignal) => Promise<string[]>}
+ */
+export async function convertTexts(table, column, texts, signal) {
+  const file = new File([[column, ...texts].map((text) => `"${text.replaceAll('"', '""')}"\n`).join("")], "");
+  const options = {
+    table, conversions: "accept", separator: "comma", header_line: "1", formulas: "keep", empty_rows: "keep",
+    repeated_headers: "keep",
+  };
+  /** @type {(string | null)[][]} A preview has only the first rows. */
+  const rows = [];
+  while (rows.length < texts.length) {
+    const upload = { file, encoding: "utf-8", options: { ...options, skip_rows: String(rows.length) } };
+    const preview = /** @type {{rows: (string | null)[][]}} */ (await previewCsv(upload, signal));
+    if (preview.rows.length === 0) throw new Error("The preview is incomplete.");
+    rows.push(...preview.rows);
+  }
+  return rows.map(([text], i) => text ?? texts[i]);
+}
+
+/**
  * Uploads the file, or throws a Problem. Uploads into an existing table that have the same `key` store each row once.
  * A new table needs none, because it is dropped if its import fails.
  * @type {(upload: Upload, key: string, signal: AbortSignal) => Promise<Imported>}

@@ -51,7 +51,8 @@ async function saveJson(query, name, signal) {
 
 /**
  * Returns the buttons, and the message about their outcome. `what` names the rows. `getQuery` may throw a Problem.
- * @type {(name: string, what: string, getQuery: () => Query) => {buttons: unknown, message: unknown}}
+ * @type {(name: string, what: string, getQuery: (signal: AbortSignal) => Query | Promise<Query>) =>
+ *        {buttons: unknown, message: unknown}}
  */
 export function useExport(name, what, getQuery) {
   const { run, problem, isBusy, stop } = useAction();
@@ -59,7 +60,8 @@ export function useExport(name, what, getQuery) {
   /** @type {(format: string, save: typeof saveJson) => Promise<void>} */
   const start = async (format, save) => {
     const file = `${name}.${format.toLowerCase()}`;
-    setEscaped(await run((/** @type {AbortSignal} */ signal) => save(getQuery(), file, signal)) && save === saveCsv);
+    const isSaved = await run(async (/** @type {AbortSignal} */ signal) => save(await getQuery(signal), file, signal));
+    setEscaped(isSaved && save === saveCsv);
   };
   /** @type {(format: string, save: typeof saveJson) => unknown} */
   const button = (format, save) => html`

@@ -4,8 +4,7 @@ import { isBlob, isNumber, parseJson, toJson, valueText } from "./values.js";
 
 /**
  * @import { Column } from "./schema.js"
- * @typedef {{kind: string, text: string, file?: File, value?: unknown, isTyped?: boolean}} Field `value` was picked
- *   from a list. `isTyped` if the column is for numbers, so that the server reads 1,5 or refuses it.
+ * @typedef {{kind: string, text: string, file?: File, value?: unknown}} Field `value` was picked from a list.
  */
 
 /** @type {Record<string, string>} `keep` stands for a value that has no form as text. */
@@ -20,6 +19,9 @@ const KINDS_OF_TYPES = [
   [/^BOOL/i, "boolean"], [/^(DATETIME|TIMESTAMP)/i, "datetime"], [/^DATE$/i, "date"], [/^TIME\b/i, "time"],
   [/INT|REAL|FLOA|DOUB/i, "number"],
 ];
+
+// In all other columns, the server converts a text to the column's type or refuses it.
+const KEEPS_TEXT = /^(ANY)?$|BLOB|BYTEA|JSON|CHAR|CLOB|TEXT/i;
 
 /** @type {Record<string, RegExp>} What the browser's pickers can show without changing it. */
 const TIME_FORMS = {
@@ -71,10 +73,9 @@ async function base64Of(file) {
   return btoa(text);
 }
 
-/** @type {(name: string, field: Field) => unknown} */
-function readNumber(name, { text, isTyped }) {
+/** @type {(name: string, text: string) => unknown} */
+function readNumber(name, text) {
   const [, sign, whole, fraction, exponent] = /^\+?(-?)(?=\.?\d)0*(\d*)(\.\d+)?(e[-+]?\d+)?$/i.exec(text.trim()) ?? [];
-  if (sign === undefined && isTyped) return text;
   if (sign === undefined) throw refuse(name, `"${text}" is not a number. Write it like -1234.5.`);
   return parseJson(`${sign}${whole || "0"}${fraction ?? ""}${exponent ?? ""}`);
 }
@@ -90,9 +91,9 @@ function readTime(name, { kind, text }, before) {
 
 /**
  * Returns the value that a field stands for, or throws a Problem. `before` is the value that was there.
- * @type {(name: string, field: Field, before?: unknown) => Promise<unknown>}
+ * @type {(column: {name: string, type: string}, field: Field, before?: unknown) => Promise<unknown>}
  */
-export async function readField(name, field, before) {
+export async function readField({ name, type }, field, before) {
   const { kind, text, file } = field;
   if (kind === "keep") return field.value ?? before;
   if (kind === "file") {
@@ -104,7 +105,7 @@ export async function readField(name, field, before) {
     return typeof before === "string" && before.includes("\r\n") ? text.replace(/\r?\n/g, "\r\n") : text;
   if (kind === "null" || text.trim() === "") return null;
   if (kind in TIME_FORMS) return readTime(name, field, before);
-  if (kind !== "json") return readNumber(name, field);
+  if (kind !== "json") return KEEPS_TEXT.test(type) ? readNumber(name, text) : text;
   try {
     return parseJson(text);
   } catch {

@@ -1,5 +1,5 @@
 // The inputs for values, which follow the type of their column.
-import { isNumeric, KINDS, pickerType, usualKind } from "./field_values.js";
+import { KINDS, pickerType, usualKind } from "./field_values.js";
 import { RowPicker } from "./row_picker.js";
 import { html } from "./ui.js";
 
@@ -18,8 +18,7 @@ export function FieldInput({ column, field, onChange, ...attributes }) {
   const kind = !isEmpty ? field.kind : usual === "file" ? "text" : usual;
   const value = isEmpty ? "" : field.text;
   /** @param {{target: HTMLInputElement}} event */
-  const set = ({ target }) =>
-    onChange({ kind, text: kind === "file" ? "" : target.value, file: target.files?.[0], isTyped: isNumeric(column) });
+  const set = ({ target }) => onChange({ kind, text: kind === "file" ? "" : target.value, file: target.files?.[0] });
   const blank = field.kind === "default" ? (column.default ?? "Default")
     : field.kind === "text" ? "empty text" : "NULL";
   if (kind === "file") return html`<input key="file" ...${attributes} type="file" onChange=${set} />`;

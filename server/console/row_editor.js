@@ -13,11 +13,12 @@ import { FormDialog, html, Value } from "./ui.js";
 import { isSame, parseJson, tablePath } from "./values.js";
 
 // What the user has made different from the row as it was read. `first` has the fields before that.
-async function changesOf(fields, first, row) {
+async function changesOf(columns, fields, first, row) {
   const changes = [];
-  for (const [name, field] of Object.entries(fields)) {
-    if (field === first[name]) continue;
-    const value = await readField(name, field, row[name]);
+  for (const column of columns) {
+    const { name } = column;
+    if (fields[name] === first[name]) continue;
+    const value = await readField(column, fields[name], row[name]);
     if (!isSame(value, row[name])) changes.push([name, value]);
   }
   return Object.fromEntries(changes);
@@ -30,8 +31,8 @@ function NewRow({ session, table, onClose, onChanged }) {
   const [fields, setFields] =
     useState(() => Object.fromEntries(columns.map(({ name }) => [name, { kind: "default", text: "" }])));
   const insert = async (signal) => {
-    const given = Object.entries(fields).filter(([, { kind }]) => kind !== "default");
-    const values = await Promise.all(given.map(async ([name, field]) => [name, await readField(name, field)]));
+    const given = columns.filter(({ name }) => name in fields && fields[name].kind !== "default");
+    const values = await Promise.all(given.map(async (each) => [each.name, await readField(each, fields[each.name])]));
     await write("POST", `${tablePath(table.name)}/rows`, { json: Object.fromEntries(values), signal });
     onChanged();
   };
@@ -142,7 +143,7 @@ function ExistingRow({ session, table, tables, path, label, read, hasVersions, o
     }
   };
   const save = async (signal) => {
-    const json = await changesOf(fields, first, row);
+    const json = await changesOf(columns, fields, first, row);
     if (Object.keys(json).length > 0) await change("PATCH", json, { json, signal });
   };
   const isGone = conflict && !conflict.theirs;

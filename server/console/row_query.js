@@ -1,8 +1,9 @@
 // The rows that the user has filtered or selected, as SQL. Only a query can stream them from one snapshot.
-import { Problem } from "./api.js";
+import { get, Problem } from "./api.js";
+import { convertTexts } from "./csv_upload.js";
 import { isNumeric } from "./field_values.js";
 import { visibleColumns } from "./schema.js";
-import { keyColumns, quoted, Real } from "./values.js";
+import { keyColumns, quoted, Real, tablePath } from "./values.js";
 
 /** @import { Query, Row, Table } from "./schema.js" */
 
@@ -10,12 +11,13 @@ import { keyColumns, quoted, Real } from "./values.js";
 const COMPARISONS = { eq: "=", ne: "<>", lt: "<", lte: "<=", gt: ">", gte: ">=", like: "LIKE", in: "IN" };
 const CONDITION = /^(?:is\.(null|not_null)|(eq|ne|lte?|gte?|like|in)\.(.*))$/s;
 const LIST_VALUE = /,(?:[ \t]*"((?:\\["\\]|""|[^"])*)"[ \t]*(?=,|$)|([^,]*))/gs;
+const ISO_TIME = /^\d{4}-\d\d(-\d\d([ T]\d\d:\d\d[\d:.]*(Z|[-+]\d\d:\d\d)?)?)?$/;
 
 /** @type {(what: string) => Error} */
 const refuse = (what) =>
   new Problem({ title: "Nothing was exported", detail: `${what} names no column of the table.` });
 
-/** @type {(table: Table) => {name: string, type: string}[]} With the row id. */
+/** @type {(table: Table) => {name: string, type: string, generated?: boolean}[]} With the row id. */
 const columnsOf = (table) =>
   [...visibleColumns(table), ...keyColumns(table).map((/** @type {string} */ name) => ({ name, type: "INTEGER" }))];
 
@@ -37,21 +39,38 @@ function listValues(list, type) {
     .map(([, text, bare]) => (text === undefined ? filterValue(bare, type) : text.replace(/\\(["\\])|"(")/g, "$1$2")));
 }
 
+/** @type {(text: string) => Error} */
+const refuseSpelling = (text) => new Problem({
+  title: "Nothing was exported",
+  detail: `The filter has ${text}. Write it as the column stores it: 1234.5, 2024-01-31, or 1 for true.`,
+});
+
 /**
- * The rows API converts such a value as 1,50 or 31.01.2024, but SQL would compare it as text.
- * @type {(value: unknown, column: {type: string}) => boolean}
+ * Has the server convert such values as 1,50 or 31.01.2024, which SQL would compare as text.
+ * @type {(isPostgres: boolean, table: Table, column: {name: string, type: string, generated?: boolean},
+ *         values: unknown[], signal: AbortSignal) => Promise<unknown[]>}
  */
-function needsConversion(value, column) {
-  if (typeof value !== "string") return false;
-  if (/^BOOL/i.test(column.type))
-    return /^\s*(true|false|yes|no|[tfyn])\s*$/i.test(value) && !/^(true|false)$/.test(value);
-  if (isNumeric(column)) return /\d|^(true|false)$/i.test(value) && Number.isNaN(Number(value));
-  return /^(DATE|TIMESTAMP)/i.test(column.type) && /\d/.test(value) &&
-    !/^\d{4}(-\d\d){1,2}([ T]\d\d:\d\d[\d:.]*(Z|[-+]\d\d:\d\d)?)?$/.test(value);
+async function converted(isPostgres, table, column, values, signal) {
+  const texts = values.filter((value) => typeof value === "string");
+  if (texts.length === 0 || !(isNumeric(column) || /^(BOOL|DATE|TIMESTAMP)/i.test(column.type))) return values;
+  if (column.generated) {
+    // An import leaves out such a column.
+    const spelled = texts.find((text) => Number.isNaN(Number(text)) && !ISO_TIME.test(text));
+    if (spelled) throw refuseSpelling(spelled);
+    return values;
+  }
+  const results = await convertTexts(table.name, column.name, texts, signal);
+  const changed = texts.find((text, i) => text !== results[i] && Number(text) !== Number(results[i]));
+  // In a filter, only earlier values decide between two readings. In an import, later ones do too.
+  if (changed && texts.length > 1 && !/^BOOL/i.test(column.type)) throw refuseSpelling(changed);
+  // SQLite does not always round a text to the nearest double.
+  /** @type {(text: string) => unknown} */
+  const exact = (text) => (!isPostgres && isNumeric(column) ? filterValue(text, "") : text);
+  return [...values.filter((value) => typeof value !== "string"), ...results.map(exact)];
 }
 
-/** @type {(table: Table, filter: string) => Required<Query>} */
-function filterSql(table, filter) {
+/** @type {(isPostgres: boolean, table: Table, filter: string, signal: AbortSignal) => Promise<Required<Query>>} */
+async function filterSql(isPostgres, table, filter, signal) {
   /** @type {(name: string) => RegExpExecArray | null} */
   const conditionOn = (name) => (filter.startsWith(`${name}.`) ? CONDITION.exec(filter.slice(name.length + 1)) : null);
   const column = columnsOf(table).find(({ name }) => conditionOn(name));
@@ -61,17 +80,11 @@ function filterSql(table, filter) {
   if (nullness) return { sql: `${name} IS ${nullness === "null" ? "" : "NOT "}NULL`, params: [] };
   if (operator === "like")
     return { sql: `${name} LIKE ? ESCAPE '\\'`, params: [text.replace(/[%_\\]/g, "\\$&").replaceAll("*", "%")] };
-  const params = operator === "in" ? listValues(text, column.type) : [filterValue(text, column.type)];
-  const spelled = params.find((value) => needsConversion(value, column));
-  if (spelled !== undefined) {
-    const detail = `The filter has ${spelled}. Write it as the column stores it: 1234.5, 2024-01-31 or true.`;
-    throw new Problem({ title: "Nothing was exported", detail });
-  }
-  if (!["eq", "ne", "in"].includes(operator)) return { sql: `${name} ${COMPARISONS[operator]} ?`, params };
-  if (/^BOOL/i.test(column.type)) {
-    if (params.includes("true")) params.push("1");
-    if (params.includes("false")) params.push("0");
-  }
+  const given = operator === "in" ? listValues(text, column.type) : [filterValue(text, column.type)];
+  const values = await converted(isPostgres, table, column, given, signal);
+  if (!["eq", "ne", "in"].includes(operator)) return { sql: `${name} ${COMPARISONS[operator]} ?`, params: values };
+  // SQL may have stored a value in SQLite as it is written.
+  const params = isPostgres ? values : [...new Set([...values, ...given])];
   return { sql: `${name} ${operator === "ne" ? "NOT IN" : "IN"} (${params.map(() => "?").join(", ")})`, params };
 }
 
@@ -81,8 +94,17 @@ const joined = (parts, operator) => ({
   params: parts.flatMap(({ params }) => params),
 });
 
-/** @type {(table: Table, filters: string[]) => Query} */
-export const matching = (table, filters) => joined(filters.map((filter) => filterSql(table, filter)), "AND");
+/**
+ * Throws a Problem if the rows API refuses a filter.
+ * @type {(isPostgres: boolean, table: Table, filters: string[], signal: AbortSignal) => Promise<Query>}
+ */
+export async function matching(isPostgres, table, filters, signal) {
+  const query = new URLSearchParams([["limit", "1"], ...filters.map((filter) => ["where", filter])]);
+  if (filters.length > 0) await get(`${tablePath(table.name)}/rows?${query}`, signal);
+  const parts = [];
+  for (const filter of filters) parts.push(await filterSql(isPostgres, table, filter, signal));
+  return joined(parts, "AND");
+}
 
 /** @type {(table: Table, rows: Row[]) => Query} */
 export function withKeysOf(table, rows) {

@@ -153,8 +153,10 @@ function Table({ session, table, tables, options, isReadOnly, onImport, onRedefi
     <button type="button" aria-pressed=${view === name}
             onClick=${() => change("view", name === "rows" ? [] : [name])}>${title}</button>`;
   const filters = hasKey && view === "rows" ? options.getAll("where") : [];
-  const exporting = useExport(table.name, filters.length > 0 ? "all rows that match the filters" : "all rows", () =>
-    hasKey ? selectRows(table, matching(table, filters), options.get("order")) : { sql: selectAll(table) });
+  const exported = async (signal) => hasKey
+    ? selectRows(table, await matching(session.isPostgres, table, filters, signal), options.get("order"))
+    : { sql: selectAll(table) };
+  const exporting = useExport(table.name, filters.length > 0 ? "all rows that match the filters" : "all rows", exported);
   return html`
     <div class="table-head">
       <h1>${table.name}</h1>

@@ -100,15 +100,19 @@ def test_exports_read_filters_as_the_rows_api_does(server, shop):  # noqa: F811
     choices = [("where", each) for each in (
         "a.b.eq.007", "a.b.ne.7", "a.b.like.50%*", "a.b.like.*\\", "a.b.is.null", "a.b.is.not_null", "a.b.in.()",
         'a.b.in.("a, \\"b\\"",007)', 'a.b.in. "a, ""b""" ,', "a.b.in.,7", "a.b.eq.", "flag.eq.true", "flag.ne.false",
-        "x.eq.9.99", 'x.in.("9.99",7)', "x.eq.007", "x.gte.1e3", f"x.eq.{2**63 - 1}", "id.lt.3")]
+        "x.eq.9.99", 'x.in.("9.99",7)', "x.eq.007", "x.gte.1e3", f"x.eq.{2**63 - 1}", "id.lt.3",
+        "id.in." + ",".join(f"0{number}" for number in range(30, 5, -1)))]
     choices += [("order", each) for each in ("a.b", "a.b.desc", "flag.desc.nullsfirst,x")]
     found = page.evaluate(f"""(async () => {{
       const [{{ get, readQuery }}, {{ matching, selectRows }}] =
         await Promise.all([import('/console/api.js'), import('/console/row_query.js')]);
       const table = await get('/v1/tables/mixed');
-      const queries = {json.dumps(choices)}.map(([name, text]) =>
-        selectRows(table, matching(table, name === 'where' ? [text] : []), name === 'order' ? text : null));
-      return Promise.all(queries.map(async (query) => (await readQuery(query)).rows.map(([id]) => id)));
+      const found = [];
+      for (const [name, text] of {json.dumps(choices)}) {{
+        const where = await matching({json.dumps(not is_sqlite)}, table, name === 'where' ? [text] : []);
+        found.push((await readQuery(selectRows(table, where, name === 'order' ? text : null))).rows.map(([id]) => id));
+      }}
+      return found;
     }})()""")
     for choice, ids in zip(choices, found, strict=True):
         rows = server.get(f"/v1/tables/mixed/rows?{urllib.parse.urlencode([choice])}").json()["rows"]
