@@ -1,7 +1,7 @@
 // Changes one value in its cell. The change is only made to the row as the user has seen it.
 import { useLayoutEffect, useRef, useState } from "./preact_hooks.js";
 import { Problem, write, writeStatements } from "./api.js";
-import { fieldOf, readField } from "./field_values.js";
+import { fieldOf, readField, throwForFields } from "./field_values.js";
 import { FieldInput } from "./fields.js";
 import { isRowConflict } from "./owner.js";
 import { readRowIfThere } from "./row_editor.js";
@@ -96,7 +96,7 @@ export function CellEditor({ table, path, row, column, isPostgres, onClose, onLe
     const isSaved = chosen === first || await run(async (/** @type {AbortSignal} */ signal) => {
       // SQL corrects a counter, and converts nothing.
       const target = isCounter(table, name) ? { name, type: "" } : column;
-      await change(await readField(target, chosen, before), signal);
+      await change(await readField(target, chosen, before), signal).catch(throwForFields);
       onChanged();
     });
     if (isSaved) onClose();

@@ -65,6 +65,20 @@ export function fieldOf(column, value) {
 /** @type {(name: string, detail: string) => Error} */
 const refuse = (name, detail) => new Problem({ title: `The value for ${name} is not valid`, detail });
 
+/**
+ * Throws the error of a write again. A value's refusal loses its JSON pointer, and advice that only suits the API.
+ * @type {(error: any) => never}
+ */
+export function throwForFields(error) {
+  const [, detail] = (error.code === "malformed_request" && /^\/.*?: (".*)$/s.exec(error.detail)) || [];
+  if (!detail) throw error;
+  throw new Problem({
+    title: "The value does not fit its column",
+    detail: detail.replace(/ To store it anyway, use conversions=accept\.$/, "")
+      .replace(/Send it as a JSON number\.$/, "Write it like 1234 or 1234.5."),
+  });
+}
+
 /** @type {(file: File) => Promise<string>} */
 async function base64Of(file) {
   const bytes = new Uint8Array(await file.arrayBuffer());

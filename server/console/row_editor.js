@@ -3,7 +3,7 @@
 import { useState } from "./preact_hooks.js";
 import { Problem, send, write } from "./api.js";
 import { Consequences, useConsequences } from "./consequences.js";
-import { fieldOf, readField } from "./field_values.js";
+import { fieldOf, readField, throwForFields } from "./field_values.js";
 import { Fields } from "./fields.js";
 import { isRowConflict } from "./owner.js";
 import { withKeysOf } from "./row_query.js";
@@ -33,7 +33,8 @@ function NewRow({ session, table, onClose, onChanged }) {
   const insert = async (signal) => {
     const given = columns.filter(({ name }) => name in fields && fields[name].kind !== "default");
     const values = await Promise.all(given.map(async (each) => [each.name, await readField(each, fields[each.name])]));
-    await write("POST", `${tablePath(table.name)}/rows`, { json: Object.fromEntries(values), signal });
+    await write("POST", `${tablePath(table.name)}/rows`, { json: Object.fromEntries(values), signal })
+      .catch(throwForFields);
     onChanged();
   };
   return html`
@@ -144,7 +145,7 @@ function ExistingRow({ session, table, tables, path, label, read, hasVersions, o
   };
   const save = async (signal) => {
     const json = await changesOf(columns, fields, first, row);
-    if (Object.keys(json).length > 0) await change("PATCH", json, { json, signal });
+    if (Object.keys(json).length > 0) await change("PATCH", json, { json, signal }).catch(throwForFields);
   };
   const isGone = conflict && !conflict.theirs;
   const comparison = conflict?.theirs && html`

@@ -46,7 +46,8 @@ def test_a_cell_gets_its_columns_type_or_is_refused(server, open_page):  # noqa:
     for place, name, text, refusal in ((1, "count", "1,5", "is not an integer"),
                                        (2, "price", "9007199254740993", "would become")):
         type_into(page, place, name, text)
-        page.wait_text(refusal)
+        page.wait_text("The value does not fit its column", refusal)
+        assert "conversions=" not in page.text()
         page.press("Cancel")
     type_into(page, 2, "price", "1,5")
     page.wait(NO_EDITOR)
