@@ -113,9 +113,11 @@ function PointForm({ begins, onSearch, onCompare, onFork, onRestore }) {
         ${onRestore && html`
           <button type="button" aria-label="Restore to this point" disabled=${!point}
                   onClick=${() => onRestore(point)}>Restore…</button>`}
-        <label class="apart">Table<input name="table" placeholder="all" autocomplete="off" autocapitalize="none" /></label>
-        <label class="flag"><input type="checkbox" name="deleted" onChange=${submit} /> Only deletions</label>
-        <button type="submit" class="is-main">List commits</button>
+        <div class="inline-fields commit-search">
+          <label>Table<input name="table" placeholder="all" autocomplete="off" autocapitalize="none" /></label>
+          <label class="flag"><input type="checkbox" name="deleted" onChange=${submit} /> Only deletions</label>
+          <button type="submit" class="is-main">List commits</button>
+        </div>
       </div>
     </form>`;
 }

@@ -25,7 +25,8 @@ const localText = (time) => new Date(time.getTime() - time.getTimezoneOffset() *
 /** @type {(time: Date) => string} */
 function zoneText(time) {
   const offset = OFFSET.formatToParts(time).find(({ type }) => type === "timeZoneName")?.value.replace("GMT", "UTC");
-  return `${OFFSET.resolvedOptions().timeZone}, ${offset}`;
+  const { timeZone } = OFFSET.resolvedOptions();
+  return timeZone === "UTC" ? timeZone : `${timeZone}, ${offset}`;
 }
 
 /** @param {{label: string, point: string, isRequired?: boolean, onChange: (point: string) => void}} properties */
