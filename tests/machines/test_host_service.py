@@ -58,7 +58,7 @@ cp -p /run/quorate/root-login.key other-login; sed -i s/:8080/:8443/ other-login
 mount --bind other-login /run/quorate/root-login.key
 python3 -m http.server --directory stand-in --bind 127.0.0.1 8080 >/dev/null 2>requests &
 trap "kill $!" EXIT
-until quorate db list; do sleep 0.1; done
+until quorate db list --url http://127.0.0.1:8080; do sleep 0.1; done
 before=$(grep -c GET requests)
 SUDO_USER=ada timeout 3 quorate run stray /srv/stray --service 2>&1 || true
 [ "$(grep -c GET requests)" = "$before" ]
@@ -114,5 +114,6 @@ def test_a_cluster_without_logins_gets_no_user(lab):
                           "quorate run uploads /srv/up --service -- python3 /opt/uploads.py /srv/up 0.0.0.0:8001")
     assert re.search("runs, and starts with this machine. (Mounted|Standing)", printed)
     machine.wait_for("curl -fsS -d hello http://localhost:8001")
-    machine.run("runuser -u nobody -- quorate volume ls uploads; quorate volume leave uploads /srv/up --keep-files")
+    assert "no users yet" in machine.run("runuser -u nobody -- quorate volume ls uploads", status=1)
+    machine.run("quorate volume leave uploads /srv/up --keep-files")
     assert machine.run(f"cat /srv/up/files/*; ! systemctl is-enabled --quiet {UNIT}") == "hello"
