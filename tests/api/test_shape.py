@@ -241,7 +241,8 @@ def test_an_integer_that_the_client_would_round_is_refused(db):
     assert Shape(db, "todos", where="id < 9").synced().rows == {}
 
 
-@pytest.mark.parametrize("kind, value", [("INTEGER", "'N/A'"), ("BIGINT", "1.5"), ("REAL", "'1,5'"), ("BOOLEAN", "'yes'")])
+@pytest.mark.parametrize("kind, value",
+                         [("INTEGER", "'N/A'"), ("BIGINT", "1.5"), ("REAL", "'1,5'"), ("BOOLEAN", "'yes'")])
 def test_a_value_that_the_client_would_misread_is_refused(db, kind, value):
     db.must_write(f"CREATE TABLE t (id INTEGER PRIMARY KEY, v {kind})", f"INSERT INTO t VALUES (1, 1), (2, {value})")
     assert value.strip("'") in assert_problem(Shape(db, "t").get(), 400, "malformed_request")["detail"]

@@ -8,6 +8,7 @@ import pytest
 
 START = datetime.datetime(2024, 2, 29, 23, 30, tzinfo=datetime.UTC)
 STEPS_US = [0, 1, 500_000, 999_999, 10**6, 1800 * 10**6, 3600 * 10**6, 86_400 * 10**6]
+COMPARISONS = [("lt", operator.lt), ("lte", operator.le), ("gt", operator.gt), ("gte", operator.ge)]
 ZONES = [datetime.timezone(datetime.timedelta(minutes=minutes)) for minutes in (0, 330, 840, -720)]
 
 
@@ -24,9 +25,10 @@ def test_pages_and_feeds_select_the_same_instants(make_server, seed):
     stored = [any_time(draw) for _ in range(200)]
     server.must_write("CREATE TABLE t (id INTEGER PRIMARY KEY, at DATETIME)", "CREATE INDEX by_time ON t (at)")
     before = server.put("/v1/history", {"tables": ["t"]}).headers["Quorate-Index"]
-    server.must_write({"sql": "INSERT INTO t VALUES (?, ?)", "params_batch": [[n, each[1]] for n, each in enumerate(stored)]})
+    rows = [[n, text] for n, (_, text) in enumerate(stored)]
+    server.must_write({"sql": "INSERT INTO t VALUES (?, ?)", "params_batch": rows})
     for _ in range(40):
-        name, holds = draw.choice([("lt", operator.lt), ("lte", operator.le), ("gt", operator.gt), ("gte", operator.ge)])
+        name, holds = draw.choice(COMPARISONS)
         time, text = any_time(draw)
         wanted, condition = [n for n, each in enumerate(stored) if holds(each[0], time)], {"at": f"{name}.{text}"}
         page = server.get("/v1/tables/t/rows", params={**condition, "limit": 1000}).json()

@@ -186,5 +186,6 @@ def test_eight_digits_are_no_unix_time(server, tmp_path):
     server.must_write("DROP TABLE IF EXISTS t", "CREATE TABLE t (id INTEGER PRIMARY KEY, day DATE)")
     assert load_csv("api", server, tmp_path, "id,day\n1,20240131\n2,1706659200\n")[0]
     assert server.rows("SELECT date(day, 'auto') FROM t") == [["2024-01-31"]] * 2
-    assert "2024-01-31" in assert_problem(server.post("/v1/tables/t/rows", {"day": 20240131}), 400, "malformed_request")["detail"]
+    number = server.post("/v1/tables/t/rows", {"day": 20240131})
+    assert "2024-01-31" in assert_problem(number, 400, "malformed_request")["detail"]
     assert_problem(server.get("/v1/tables/t/rows?day=gte.20240101"), 400, "malformed_request")
