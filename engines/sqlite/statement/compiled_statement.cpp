@@ -198,6 +198,7 @@ Result<CompiledStatement> CompiledStatement::compile_once(Connection& connection
                 [&](const std::string& table) { return !is_table(connection.handle(), table); });
   // Triggers and foreign keys are compiled after the statement's own table.
   const std::vector<std::string>& writes = statement.reach_.writes;
+  statement.may_be_upsert_ = !writes.empty() && to_lower(sql).contains("conflict");
   statement.changes_view_ = !writes.empty() && !is_table(connection.handle(), writes.front());
   if (sqlite3_stmt_isexplain(handle) != 0) statement.reach_.defines = false;
   statement.uses_patterns_ = connection.authorizer().uses_patterns();

@@ -52,6 +52,8 @@ class CompiledStatement {
   const std::string& drops() const { return drops_; }
   // Whether the rows that it changes are those of a view.
   bool changes_view() const { return changes_view_; }
+  // False if it certainly has no ON CONFLICT.
+  bool may_be_upsert() const { return may_be_upsert_; }
 
   // Begins a run, which lasts until finish(). During the run, the connection limits the length of
   // values; the longer the program is, the lower the limit.
@@ -102,6 +104,7 @@ class CompiledStatement {
   SharedValue<Rights> rights_;
   std::string drops_;
   bool changes_view_ = false;
+  bool may_be_upsert_ = false;
   bool uses_patterns_ = false;
   bool may_check_integrity_ = false;
   // See schema_reads.hpp.

@@ -228,7 +228,7 @@ Result<void> StatementExecutor::run_bound(const Statement& statement, CompiledSt
   result.rows_affected += changed;
   const StatementKind kind = client.kind();
   const bool looks_for_rows = kind == StatementKind::update || kind == StatementKind::remove;
-  if (changes_rows && !looks_for_rows) {
+  if (changes_rows && client.may_be_upsert()) {
     if (auto whole = check_upsert(statement, SqlDialect::sqlite, changed); !whole) return whole;
   }
   return check_row_count(statement, looks_for_rows,
