@@ -47,7 +47,7 @@ def test_an_sql_error_names_the_line_of_the_editor(server, open_page):  # noqa: 
     (b"Ada,1\nGrace,2\n", "person", "use “Header line: 0”."),
     (b"name;age\nAda;1,234\n", "person", "“Decimal mark: point” or “Decimal mark: comma”"),
     (b"name,age\nAda,1\nname,age\nGrace,2\n", "", "“Header line: 0”"),
-    (b"name,version\nAda,1.10\nGrace,1.2\n", "", "the type TEXT above column 2"),
+    (b"name,build\nAda,1.10\nGrace,1.2\n", "", "the type TEXT above column 2"),
 ], ids=["encoding", "header", "decimal", "repeated", "type"])
 def test_an_import_advises_its_own_controls(server, open_page, tmp_path, content, into, advice):  # noqa: F811
     server.must_write("CREATE TABLE IF NOT EXISTS person (name TEXT, age REAL)")

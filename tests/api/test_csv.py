@@ -109,8 +109,8 @@ def test_a_new_table_gets_types_that_change_no_value(server, load):
 
 
 def test_a_zero_that_may_be_part_of_a_version_is_named(server, load):
-    said = load("price,version\n1.50,1.9\n2.25,1.10\n")[1]
-    assert '"version" is REAL, so "1.10" on line 3' in said and ",TEXT" in said and "price" not in said
+    said = load("price,build\n1.50,1.9\n2.25,1.10\n")[1]
+    assert '"build" is REAL, so "1.10" on line 3' in said and ",TEXT" in said and "price" not in said
 
 
 @pytest.mark.sqlite_only

@@ -49,7 +49,8 @@ def test_a_file_with_two_readings_is_refused_until_an_option_decides(server, loa
         ("name\nDoe, John\nRoe, Jane\n", "separator", "semicolon", [["Doe, John"], ["Roe, Jane"]]),
         ("name;price, net\ntea;1,5\n", "separator", "semicolon", [["tea", 1.5]]),
         ("name;price, net\ntea;1,5\n", "separator", "comma", [["tea;1", 5]]),
-        ("1,b\n1,b\n", "repeated_headers", "keep", [[1, "b"]]),
+        ("1,b\n1,b\n", "header_line", 0, [[1, "b"]] * 2),
+        ('"a,b","c,d"\n"a,b","c,d"\n', "repeated_headers", "keep", [["a,b", "c,d"]]),
         ('a\n"\'=SUM(1,2)"\n', "formulas", "unescape", [["=SUM(1,2)"]]),
         ('a\n"\'=SUM(1,2)"\n', "formulas", "keep", [["'=SUM(1,2)"]]),
     ):
