@@ -47,7 +47,7 @@ async function followShape(table, options) {
 		`CREATE TABLE ${table} (id INTEGER PRIMARY KEY, list TEXT, done BOOLEAN, big BIGINT NOT NULL, tags JSON)`,
 	);
 	await write(
-		`INSERT INTO ${table} VALUES (1, 'a', 0, 9007199254740993, '["x"]'), (2, 'b', 1, 'many', 'no JSON')`,
+		`INSERT INTO ${table} VALUES (1, 'a', 0, 9007199254740993, '["x"]'), (2, 'b', 1, -1, 'no JSON')`,
 	);
 	const params = { table, where: "list = $1", params: ["a"] };
 	const shape = new Shape(
@@ -60,7 +60,7 @@ async function followShape(table, options) {
 		big: 9007199254740993n,
 		tags: ["x"],
 	};
-	const second = { id: 2, list: "a", done: true, big: null, tags: "no JSON" };
+	const second = { id: 2, list: "a", done: true, big: -1n, tags: "no JSON" };
 	assert.deepEqual(await shape.rows, [first]);
 	await write(`UPDATE ${table} SET list = 'a'`);
 	await until(() => shape.currentRows, [first, second]);
