@@ -177,7 +177,9 @@ def test_an_open_database_comes_back_with_its_directory(make_server: MakeServer,
     node.check()
     wait_for_catalog(node)
     remove(node.files["shop"].parent.rename(tmp_path / "removed"))
-    node.server.wait_log("moved, replaced or deleted")
+    # Until it has noticed, a database exists only in the open files of this process.
+    for name in ("shop", "wiki"):
+        node.server.wait_log(f"database {name} ", "moved, replaced or deleted")
     node.check()
     node.server.kill()
     node.start()
