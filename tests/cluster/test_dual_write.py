@@ -3,6 +3,7 @@
 import concurrent.futures
 import time
 
+import pytest
 from chaos.client import NOT_APPLIED, ask
 from processes import PATIENCE_S, wait_until
 
