@@ -77,7 +77,7 @@ def test_a_node_that_has_only_loopback_gets_an_address_as_the_manual_says(lab, f
     assert "no other machine can reach this node" in install(first)
     first.run("systemctl restart quorate")
     assert listens_at(first) == {"127.0.0.1:8080", "127.0.0.1:7101"}
-    first.run(block("operating/upgrading.md", "peer-advertise").replace("10.0.0.1", first.address))
+    first.run(block("operating/old-data.md", "peer-advertise").replace("10.0.0.1", first.address))
     install(witness)
     witness.run(f"{join_command(first)} --witness")
     first.run("quorate node wait --count 2")

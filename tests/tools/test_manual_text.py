@@ -19,8 +19,8 @@ MAX_NARRATIVE_WORDS = 42_000
 # About 900, with room for a correction.
 MAX_GUIDE_WORDS = 950
 # Readers search these pages, or read one section of them.
-LOOKUP_PAGES = ("troubleshooting.md", "upgrading.md")
-EARLIER_RELEASE = r"(?<![\w.@-])0\.[1-4](?!\w|\.\d| ?(?:m?s|%|times|[KMG]i?B)(?!\w))"
+LOOKUP_PAGES = ("troubleshooting.md",)
+EARLIER_RELEASE = r"(?<![\w.@-])0\.[1-5](?!\w|\.\d| ?(?:m?s|%|times|[KMG]i?B)(?!\w))"
 
 # What to write, and the words that it replaces. Words that also have a correct meaning are left to the reader.
 TERMS = {
@@ -112,10 +112,10 @@ def test_the_guides_are_short():
     assert not too_long, "Move the rules for corner cases to docs/reference."
 
 
-def test_only_the_page_about_upgrading_names_earlier_releases():
+def test_only_the_pages_about_upgrading_name_earlier_releases():
     pages = [ROOT / "README.md", *NARRATIVE, *DOCS.glob("reference/*.md")]
     naming = [name(page) for page in pages if re.search(EARLIER_RELEASE, without_blocks(page.read_text()))]
-    assert naming == ["docs/operating/upgrading.md"]
+    assert naming == ["docs/operating/old-data.md", "docs/operating/upgrading.md"]
 
 
 def test_no_page_uses_a_wrong_term():
