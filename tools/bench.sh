@@ -1,5 +1,25 @@
 # shellcheck shell=bash
 # Measures speed, failover and catching up.
+# Reports are JSON in build/bench, with the plots beside them.
+#
+# It installs PostgreSQL, and measures another peer if a variable names it:
+#
+#   QUORATE_BENCH_RQLITED      rqlite's server, rqlited
+#   QUORATE_BENCH_ETCD         etcd's server, for `table` and `curves`; Debian 12's is too old
+#   QUORATE_BENCH_DQLITE_DEMO  dqlite-demo of dqlite's Go binding, for the same two
+#   QUORATE_BENCH_LITEFS       the directory of a running LiteFS primary, for `mount`
+#   QUORATE_BENCH_POSTGRES     the directory of another PostgreSQL's programs; empty leaves it out, except from `app`
+#                              and `mount`
+#
+# With these set, bench_peer_tests checks the drivers against the peers. A new target implements tests/bench/target.hpp,
+# and has a line in targets.cpp. A new load is a line in work/disciplines.cpp.
+#
+# `compare BINARY` alternates with another build; name one twice to see the noise. On the large database, that requires
+# five times --large-gb of disk for each. For volumes and mounts, compare one part of `app`:
+#
+#   ./dev bench app --compare BINARY --parts transfers --targets response --delays 0 --workers 1
+#
+# QUORATE_BINARY names the build under test, and QUORATE_BENCH_DELAY the relay quorate-delay, if that build lacks it.
 source tools/test.sh
 
 readonly PLOT_PACKAGES=(python3 python3-venv)

@@ -1,5 +1,13 @@
 # shellcheck shell=bash
 # Makes the files of a release. The part NAME is the function release_NAME, which writes into $dist.
+#
+# To make a release:
+# 1. Set the version in CMakeLists.txt, and in the files of check_versions.
+# 2. Run .ci/full, `./dev asan` and `./dev tsan`.
+# 3. Push the tag vVERSION. .github/workflows/release.yml then builds, tests and publishes the files.
+# 4. Add its fixtures, as docs/internals/formats.md says, and make it LAST_RELEASE in test.sh.
+#
+# Publish the part `sources` wherever you publish the archive, which has LGPL and GPL libraries.
 source tools/build.sh
 
 readonly USUAL_PARTS=(archive debian12 debian13 image clients)

@@ -1,4 +1,7 @@
 # Finds the libraries. One error names all that are missing, each with its package in Debian.
+#
+# A new library also needs a line in packages.sh and in deploy/licences.tsv. If it has no shared file, name it in
+# components.sh and deploy/CMakeLists.txt too.
 set(MISSING "")
 
 # need(FOUND WHAT PACKAGE): FOUND is the name of a variable.

@@ -1,5 +1,12 @@
 # shellcheck shell=bash
 # The parts of .ci/run besides `./dev test` and the linters. None of them compiles the server a second time.
+#
+#   faults    kills, power cuts, damaged files and lost members; the C++ tests of clusters and of the SQLite engine
+#   mounts    real mounts and volumes
+#   controls  every negative control of the three simulators, and seeds that follow from the commit's hash
+#   stored    what all earlier releases have stored
+#   surface   the cheap tests of the API, the commands and the manual that need no browser or further server
+#   changed   the group that most changed paths belong to, beginning with the files nearest to them
 source tools/test.sh
 
 # The groups of each part. tests/quick.toml chooses their Python tests.

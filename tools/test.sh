@@ -1,5 +1,18 @@
 # shellcheck shell=bash
 # Builds and runs the groups of tests, and counts their results.
+#
+#   QUORATE_POSTGRES_PROGRAMS      the directory of initdb, in place of Debian's PostgreSQL
+#   QUORATE_PGBOUNCER              the pooler's program, in place of Debian's
+#   QUORATE_TEST_S3_PROGRAMS       a directory with weed or versitygw, in place of the one that test_tools.sh installs
+#   QUORATE_TEST_PATIENCE_S        how long a test waits for an event; 90 by default
+#   QUORATE_TEST_ALL_FAULTS        1 adds faults to tests/cluster/test_any_database.py
+#   QUORATE_TEST_ALL_APPLICATIONS  1 also runs Chroma, Gitea and PocketBase on a volume; requires micromamba
+#   QUORATE_TEST_DIFF_SEEDS        how many random schemas the tests of diffs and of undoing SQL try
+#   QUORATE_TEST_SIZES             the cases of tests/volume/test_sizes.py, such as "1x5_000_000_000 200_000x1_000"
+#   QUORATE_TEST_TAKEOVERS         how many Compose hosts the group `machines` kills in a row
+#
+# With `pytest -p tests.further_database`, the tests of data in tests/api run on a further database. Those fail that
+# expect URLs without its prefix, or its index from a route of the cluster.
 source tools/build.sh
 source tools/releases.sh
 source tools/sanitizers.sh

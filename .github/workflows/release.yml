@@ -1,4 +1,4 @@
-# Publishes a release for x86-64 and arm64 when a tag such as v1.2.3 is pushed. CONTRIBUTING.md has the steps.
+# Publishes a release for x86-64 and arm64 when a tag such as v1.2.3 is pushed. tools/dist.sh has the steps.
 name: release
 
 on:

@@ -75,7 +75,7 @@ add_executable(bench_tests bench_test.cpp goals_test.cpp load_test.cpp)
 target_link_libraries(bench_tests PRIVATE bench_kit doctest_main)
 add_test(NAME bench_tests COMMAND bench_tests)
 
-# The cases that start a peer need its program, and so are run by hand: see CONTRIBUTING.md.
+# The cases that start a peer need its program, and so are run by hand: see tools/bench.sh.
 add_executable(bench_peer_tests competitors/peers_test.cpp competitors/peer_targets_test.cpp)
 target_link_libraries(bench_peer_tests PRIVATE bench_kit doctest_main)
 add_test(NAME bench_peer_tests COMMAND bench_peer_tests --source-file-exclude=*peer_targets_test.cpp)
