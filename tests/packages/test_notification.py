@@ -177,7 +177,7 @@ def test_a_mount_is_ready_once_it_is_mounted(mount, tmp_path):
 
 def test_a_standby_is_ready_only_if_it_runs_the_application_which_cannot_report(mount, tmp_path):
     options = commands_in("operating/mount-deploy.md", "--exclusive", language="ini").strip().partition("=")[2]
-    options = options.replace("gitea web", "env").replace(" git", " daemon")
+    options = options.replace("app-server", "env").replace(" www-data", " daemon")
     owner, owning = mount("owner", "--exclusive --database app.db")
     owner.wait(READY="1")
     with_command, running = mount("with-command", options)
@@ -189,7 +189,7 @@ def test_a_standby_is_ready_only_if_it_runs_the_application_which_cannot_report(
     assert plain.wait(READY="1")["STATUS"] == f"Mounted on {tmp_path}/plain"
     waiting.terminate()
     variables = running.communicate(timeout=PATIENCE_S)[0]
-    assert running.returncode == 0 and "HOME=/home/git\n" in variables
+    assert running.returncode == 0 and "HOME=/var/www\n" in variables
     assert "NOTIFY_SOCKET" not in variables and "WATCHDOG" not in variables
 
 
