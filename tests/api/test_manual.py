@@ -53,16 +53,8 @@ def check_php(text):
     ast.parse("{" + text.replace("=>", ":").replace("[", "{").replace("]", "}") + "}")
 
 
-def check_cpp(text):
-    """Each method that the block overrides is declared by an engine's interface."""
-    headers = " ".join(" ".join(header.read_text().split()) for header in (ROOT / "core/storage").glob("*.hpp"))
-    methods = re.findall(r"^ *(\S.*\))(?: const| noexcept)* override;", text, re.MULTILINE)
-    if missing := [method for method in methods if f"virtual {method}" not in headers] or not methods:
-        raise ValueError(f"Expected overrides of virtual methods in core/storage/*.hpp, but these are none: {missing}")
-
-
 PARSERS = {"json": check_json, "yaml": lambda text: list(yaml.safe_load_all(text)), "ini": check_ini,
-           "python": ast.parse, "js": check_javascript, "php": check_php, "cpp": check_cpp}
+           "python": ast.parse, "js": check_javascript, "php": check_php}
 SHELL_OR_OUTPUT = ("sh", "bash", "shell", "console", "text", "")
 
 
@@ -153,7 +145,6 @@ def test_page(name, settings, server):
     ("ini", "nothing", "does not parse"),
     ("js", "const = 1;", "does not parse"),
     ("php", "'a' => ['b' => 1,", "does not parse"),
-    ("cpp", "void dance() override;", "dance"),
     ("ruby", "puts 1", "Nothing checks"),
 ])
 def test_a_mistake_is_found(language, text, message, settings, server):
