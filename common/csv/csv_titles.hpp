@@ -2,7 +2,7 @@
 //
 // Titles have fewer cells than the header, which has no value. The header is marked by a blank row
 // or only comments above it, or by a value in every row below it. The more the titles resemble
-// rows, the more marks they need; docs/reference/csv.md has the table.
+// rows, the more marks they need.
 #pragma once
 
 #include <cstddef>

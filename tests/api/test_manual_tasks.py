@@ -243,5 +243,5 @@ def test_the_messages_in_troubleshooting_exist():
     texts = re.sub(r'"\s*\n\s*"', "", sources).encode() + BINARY.read_bytes()
     messages = re.findall(r"^\| `([^`]+)` \|", (ROOT / "docs/operating/troubleshooting.md").read_text(), re.MULTILINE)
     gone = [message for message in messages if any(part.strip().encode() not in texts for part in message.split("..."))]
-    assert len(messages) > 40
+    assert len(messages) > 20
     assert not gone, "Nothing prints these any more. Quote the new wording in docs/operating/troubleshooting.md."

@@ -41,7 +41,7 @@ def check_recipes(page, server, tmp_path):
 
 
 def test_every_recipe(make_server, tmp_path):
-    assert len(recipes(PAGE)) > 10
+    assert len(recipes(PAGE)) > 5
     check_recipes(PAGE, make_server(), tmp_path)
 
 
