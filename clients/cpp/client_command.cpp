@@ -20,17 +20,14 @@ constexpr std::size_t kMaxPasswordBytes = 64UL * 1024;
 
 // Reads byte by byte, because the rest of the input is the command's.
 Result<std::string> read_first_line() {
-  Result<TextDecoder> decoder = TextDecoder::create({});
-  std::string text;
-  for (std::size_t count = 0; !text.ends_with('\n'); ++count) {
-    if (count == kMaxPasswordBytes) return fail(ErrorCode::limit_exceeded, "It is too long.");
-    char byte = 0;
-    const bool has_ended = ::read(STDIN_FILENO, &byte, 1) != 1 || (count == 0 && byte == '\n');
-    const auto decoded = has_ended ? decoder->finish(text) : decoder->decode({&byte, 1}, text);
-    if (!decoded) return fail(decoded);
-    if (has_ended) break;
+  std::string bytes;
+  for (char byte = 0; ::read(STDIN_FILENO, &byte, 1) == 1 && byte != '\n'; bytes += byte) {
+    if (bytes.size() == kMaxPasswordBytes)
+      return fail(ErrorCode::limit_exceeded, "It is too long.");
   }
-  std::string_view rest = text;
+  const Result<std::string> text = decode_text(bytes);
+  if (!text) return fail(text);
+  std::string_view rest = *text;
   return std::string(take_line(rest).text);
 }
 

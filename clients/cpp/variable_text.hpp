@@ -8,12 +8,11 @@
 
 namespace quorate {
 
-// `$(cat FILE)` keeps the byte order mark and the CR of a file from Windows, and drops the NULs of
-// UTF-16. A file of variables that a shell reads keeps the CR.
+// `$(cat FILE)` keeps the byte order mark and the CR of a file from Windows. A file of variables
+// that a shell reads keeps the CR.
 inline std::string variable_text(std::string_view value) {
-  for (const std::string_view mark : {"\xEF\xBB\xBF", "\xFF\xFE", "\xFE\xFF"}) {
-    if (value.starts_with(mark)) value.remove_prefix(mark.size());
-  }
+  constexpr std::string_view kMark = "\xEF\xBB\xBF";
+  if (value.starts_with(kMark)) value.remove_prefix(kMark.size());
   return std::string(take_line(value).text);
 }
 

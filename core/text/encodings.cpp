@@ -3,22 +3,18 @@
 #include <algorithm>
 #include <array>
 #include <ranges>
-#include <span>
 #include <utility>
 
-#include "core/text/encoding_candidates.hpp"
 #include "core/util/ascii.hpp"
 
 namespace quorate {
 namespace {
 
-using std::string_view_literals::operator""sv;
 using NamePair = std::pair<std::string_view, std::string_view>;
 
-constexpr std::size_t kSampleBytes = 512;
-
 // Clients choose the name, so it must not reach every converter of the C library, nor its options
-// such as //IGNORE.
+// such as //IGNORE. As in browsers, some names mean the superset in which such files are saved:
+// iconv's own Latin-1 has no euro sign, and its Shift_JIS no backslash.
 constexpr auto kEncodingNames = std::to_array<NamePair>({
     {"utf8", kUtf8},
     {"utf8sig", kUtf8},
@@ -31,7 +27,6 @@ constexpr auto kEncodingNames = std::to_array<NamePair>({
     {"utf32", "UTF-32"},
     {"utf32le", "UTF-32LE"},
     {"utf32be", "UTF-32BE"},
-    {"ansi", "Windows-1252"},
     {"latin1", "Windows-1252"},
     {"iso88591", "Windows-1252"},
     {"latin2", "ISO-8859-2"},
@@ -65,30 +60,6 @@ constexpr auto kEncodingNames = std::to_array<NamePair>({
 constexpr auto kEncodingFamilies = std::to_array<NamePair>(
     {{"windows125", "Windows-125"}, {"cp125", "Windows-125"}, {"iso8859", "ISO-8859-"}});
 
-std::string_view find_by_start(std::string_view bytes, std::span<const NamePair> table) {
-  const auto found = std::ranges::find_if(
-      table, [bytes](const NamePair& entry) { return bytes.starts_with(entry.first); });
-  return found == table.end() ? "" : found->second;
-}
-
-// Counts the bytes at `first`, `first + step`, ... that pass the test.
-std::size_t count_every(std::string_view bytes, std::size_t first, std::size_t step,
-                        bool (*test)(unsigned char)) {
-  std::size_t count = 0;
-  for (std::size_t at = first; at < bytes.size(); at += step)
-    count += test(static_cast<unsigned char>(bytes[at])) ? 1 : 0;
-  return count;
-}
-
-bool is_nul(unsigned char byte) {
-  return byte == 0;
-}
-
-// The upper byte of the letters of alphabets in UTF-16, and rare in any other text.
-bool is_alphabet_page(unsigned char byte) {
-  return byte < 0x20 && byte != '\n' && byte != '\r';
-}
-
 }  // namespace
 
 std::optional<std::string> find_encoding(std::string_view name) {
@@ -103,54 +74,6 @@ std::optional<std::string> find_encoding(std::string_view name) {
       return std::string(family) + number;
   }
   return std::nullopt;
-}
-
-std::string_view marked_encoding(std::string_view bytes) {
-  constexpr auto kMarks = std::to_array<NamePair>({{"\xEF\xBB\xBF", kUtf8},
-                                                   {"\xFF\xFE\0\0"sv, "UTF-32LE"},
-                                                   {"\0\0\xFE\xFF"sv, "UTF-32BE"},
-                                                   {"\xFF\xFE", "UTF-16LE"},
-                                                   {"\xFE\xFF", "UTF-16BE"}});
-  return find_by_start(bytes, kMarks);
-}
-
-std::string_view wide_encoding(std::string_view start) {
-  start = start.substr(0, kSampleBytes);
-  if (!start.contains('\0')) return "";
-  const std::string_view quads = start.substr(0, start.size() / 4 * 4);
-  const auto is_nul_in_all = [quads](std::size_t place) {
-    return count_every(quads, place, 4, is_nul) == quads.size() / 4;
-  };
-  const auto is_nul_in_most = [quads](std::size_t place) {
-    return count_every(quads, place, 4, is_nul) > quads.size() / 8;
-  };
-  if (is_nul_in_all(3) && is_nul_in_most(2) && !is_nul_in_most(0)) return "UTF-32LE";
-  if (is_nul_in_all(0) && is_nul_in_most(1) && !is_nul_in_most(3)) return "UTF-32BE";
-  const std::size_t even = count_every(start, 0, 2, is_alphabet_page);
-  const std::size_t odd = count_every(start, 1, 2, is_alphabet_page);
-  if (std::max(even, odd) <= start.size() / 4 || even == odd) return "";
-  return odd > even ? "UTF-16LE" : "UTF-16BE";
-}
-
-std::string_view binary_format(std::string_view start) {
-  constexpr auto kSignatures =
-      std::to_array<NamePair>({{"\x1F\x8B", "a gzip file"},
-                               {"\x28\xB5\x2F\xFD", "a zstd file"},
-                               {"\xFD\x37zXZ", "an xz file"},
-                               {"PK\x03\x04", "a ZIP file or a workbook such as .xlsx"},
-                               {"\xD0\xCF\x11\xE0", "an Office file such as .xls"},
-                               {"SQLite format 3\0"sv, "a SQLite database"}});
-  return find_by_start(start, kSignatures);
-}
-
-std::string_view likely_encoding(std::string_view sample, std::size_t offset) {
-  sample = sample.substr(0, kSampleBytes);
-  if (sample.contains('\0')) {
-    const std::size_t even = count_every(sample, offset % 2, 2, is_nul);
-    return count_every(sample, 1 - offset % 2, 2, is_nul) >= even ? "UTF-16LE" : "UTF-16BE";
-  }
-  const std::vector<EncodingCandidate> candidates = encoding_candidates(sample);
-  return candidates.empty() ? "Windows-1252" : candidates.front().name;
 }
 
 std::string charset_of(std::string_view content_type) {

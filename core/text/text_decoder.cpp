@@ -7,18 +7,16 @@
 #include <cerrno>
 #include <cstdint>
 
-#include "core/text/encoding_candidates.hpp"
 #include "core/text/encodings.hpp"
 #include "core/text/line_ends.hpp"
 #include "core/text/utf8.hpp"
-#include "core/util/ascii.hpp"
 
 namespace quorate {
 namespace {
 
-constexpr std::size_t kStartBytes = 512;
-constexpr std::size_t kMaxWordStartBytes = 20;
 constexpr std::size_t kMaxCharacterBytes = 4;
+constexpr std::string_view kUtf8Mark = "\xEF\xBB\xBF";
+constexpr std::string_view kUtf32BigMark("\0\0\xFE\xFF", 4);
 
 std::unexpected<Error> unknown_encoding(std::string_view name) {
   std::string shown(name.substr(0, 40));
@@ -27,16 +25,6 @@ std::unexpected<Error> unknown_encoding(std::string_view name) {
               "The encoding \"" + shown +
                   "\" is not supported. Use a name such as utf-8, utf-16le, windows-1252, "
                   "iso-8859-2, macintosh or shift_jis.");
-}
-
-std::string advice_for(EncodingOption option, std::string_view encoding) {
-  const std::string name = to_lower(encoding);
-  if (option == EncodingOption::flag)
-    return "Name the right encoding, as in --encoding " + name + ", or save it as UTF-8.";
-  if (option == EncodingOption::charset)
-    return "Name the right encoding in Content-Type, as in \"; charset=" + name +
-           "\", or send UTF-8.";
-  return "Save it as UTF-8.";
 }
 
 // Returns how many bytes were converted. Null bytes ask for what the converter has held back.
@@ -61,59 +49,44 @@ void TextDecoder::CloseConverter::operator()(void* converter) const {
 Result<TextDecoder> TextDecoder::create(const TextOptions& options) {
   TextDecoder decoder;
   decoder.option_ = options.option;
-  if (options.encoding.empty()) return decoder;
-  decoder.encoding_ = find_encoding(options.encoding).value_or("");
-  if (decoder.encoding_.empty() || !decoder.open_converter())
-    return unknown_encoding(options.encoding);
+  decoder.encoding_ =
+      options.encoding.empty() ? std::string(kUtf8) : find_encoding(options.encoding).value_or("");
+  if (decoder.encoding_.empty()) return unknown_encoding(options.encoding);
+  if (decoder.encoding_ == kUtf8) return decoder;
+  iconv_t converter = iconv_open("UTF-8", decoder.encoding_.c_str());
+  if (reinterpret_cast<std::intptr_t>(converter) == -1) return unknown_encoding(options.encoding);
+  decoder.converter_.reset(converter);
   return decoder;
-}
-
-Result<void> TextDecoder::open_converter() {
-  converter_.reset();
-  if (encoding_ == kUtf8) return {};
-  iconv_t converter = iconv_open("UTF-8", encoding_.c_str());
-  if (reinterpret_cast<std::intptr_t>(converter) == -1) return unknown_encoding(encoding_);
-  converter_.reset(converter);
-  return {};
-}
-
-Result<void> TextDecoder::choose_encoding() {
-  is_chosen_ = true;
-  if (const std::string_view format = binary_format(held_); !format.empty())
-    return fail(ErrorCode::malformed_request, "This is " + std::string(format) + ", not text.");
-  const std::string_view marked = marked_encoding(held_);
-  const std::string_view wide = wide_encoding(held_);
-  has_mark_ = !marked.empty();
-  if (has_mark_)
-    encoding_ = marked;
-  else if (encoding_ == "UTF-16" || encoding_ == "UTF-32")
-    encoding_ += wide.ends_with("BE") ? "BE" : "LE";
-  // Read with single bytes, such a text would have a NUL beside each letter.
-  else if (!wide.empty() && (encoding_ == kUtf8 || !encoding_.starts_with("UTF-")))
-    encoding_ = wide;
-  else if (encoding_.empty())
-    encoding_ = kUtf8;
-  return open_converter();
 }
 
 Result<void> TextDecoder::decode(std::string_view bytes, std::string& out) {
   held_ += bytes;
-  if (!is_chosen_) {
-    const bool has_line = held_.find_first_of("\r\n", 1) != std::string::npos;
-    if (!has_line && held_.size() < kStartBytes) return {};
-    if (auto chosen = choose_encoding(); !chosen) return chosen;
-  }
   return convert_held(false, out);
 }
 
 Result<void> TextDecoder::finish(std::string& out) {
-  if (!is_chosen_) {
-    if (auto chosen = choose_encoding(); !chosen) return chosen;
-  }
   return convert_held(true, out);
 }
 
+// In these cases, iconv would return other characters without an error.
+Result<void> TextDecoder::check_mark() const {
+  if (held_.starts_with(kUtf8Mark)) return refuse_line("is marked as UTF-8, not " + encoding_);
+  const bool is_little = held_.starts_with("\xFF\xFE");
+  const bool is_big = held_.starts_with("\xFE\xFF") || held_.starts_with(kUtf32BigMark);
+  if (encoding_.ends_with(is_big ? "LE" : "BE") && (is_little || is_big))
+    return refuse_line("is marked with another byte order than " + encoding_);
+  if ((encoding_ != "UTF-16" && encoding_ != "UTF-32") || is_little || is_big) return {};
+  return fail(ErrorCode::malformed_request, "Line 1 has no byte order mark. If the text is " +
+                                                encoding_ + ", name it " + encoding_ + "LE or " +
+                                                encoding_ + "BE.");
+}
+
 Result<void> TextDecoder::convert_held(bool is_last, std::string& out) {
+  if (converter_ && !has_started_) {
+    if (held_.size() < (is_last ? 1 : kMaxCharacterBytes)) return {};
+    has_started_ = true;
+    if (auto fits = check_mark(); !fits) return fits;
+  }
   const std::size_t begin = out.size();
   std::size_t used = 0;
   if (converter_) {
@@ -123,58 +96,42 @@ Result<void> TextDecoder::convert_held(bool is_last, std::string& out) {
     used = utf8_prefix_length(held_);
     out.append(held_, 0, used);
   }
-  note_output(out, begin);
   held_.erase(0, used);
-  offset_ += used;
+  const std::size_t nul = out.find('\0', begin);
+  if (nul != std::string::npos) out.resize(nul);
+  note_output(out, begin);
+  if (nul != std::string::npos) return refuse_line("has a NUL byte");
   // A few bytes may be the start of a character, unless their line has ended.
   const bool may_continue =
       !is_last && held_.size() < kMaxCharacterBytes && (converter_ || !held_.contains('\n'));
   if (held_.empty() || may_continue) return {};
-  // The message shows the whole word.
-  for (std::size_t at = out.size();
-       !converter_ && at > begin && out.size() - at < kMaxWordStartBytes && is_letter(out[at - 1]);
-       --at) {
-    held_.insert(0, 1, out[at - 1]);
-    --offset_;
-  }
-  return fail(ErrorCode::malformed_request, describe_invalid(is_last));
+  return refuse_line("is not " + encoding_);
 }
 
 void TextDecoder::note_output(std::string& out, std::size_t begin) {
-  constexpr std::string_view kMark = "\xEF\xBB\xBF";
   if (!has_output_) {
     // A program that does not know the mark keeps it as text, and writes another one before it.
     std::size_t end = begin;
-    while (std::string_view(out).substr(end).starts_with(kMark)) end += kMark.size();
+    while (std::string_view(out).substr(end).starts_with(kUtf8Mark)) end += kUtf8Mark.size();
     out.erase(begin, end - begin);
   }
   const std::string_view text = std::string_view(out).substr(begin);
   if (text.empty()) return;
   has_output_ = true;
-  has_non_ascii_ = has_non_ascii_ || !std::ranges::all_of(text, is_ascii);
   line_ += count_line_ends(text) - (ends_with_cr_ && text.starts_with('\n') ? 1 : 0);
   ends_with_cr_ = text.ends_with('\r');
 }
 
-std::string TextDecoder::describe_invalid(bool is_last) const {
-  const std::string fault = "Line " + std::to_string(line_) + " is not " + encoding_;
-  const bool is_cut = is_last && held_.size() < kMaxCharacterBytes;
-  if (converter_ && is_cut && encoding_.starts_with("UTF-"))
-    return fault + ": the text ends within a character.";
-  if (converter_) return fault + ". The text is damaged, or has another encoding.";
-  const std::string likely(likely_encoding(held_, offset_));
-  // Any one encoding would damage a part of such a text.
-  if (has_mark_ || (has_non_ascii_ && line_ > 1)) {
-    return fault + ", unlike the text before it. It is damaged, or a part is in an encoding " +
-           "such as " + likely + ". Correct the line.";
-  }
-  // Passwords and keys have no option, and no part of them belongs in a message.
-  const bool shows_samples = option_ != EncodingOption::none && !likely.starts_with("UTF-");
-  const auto candidates = encoding_candidates(shows_samples ? std::string_view(held_) : "");
-  if (candidates.empty())
-    return fault + ". The text looks like " + likely + ". " + advice_for(option_, likely);
-  return fault + ". " + describe_candidates(candidates) + " " +
-         advice_for(option_, candidates.front().name);
+std::unexpected<Error> TextDecoder::refuse_line(const std::string& fault) const {
+  std::string message = "Line " + std::to_string(line_) + " " + fault + ". ";
+  if (option_ == EncodingOption::flag)
+    message += "Name the encoding, as in --encoding windows-1252 or utf-16, or save it as UTF-8.";
+  else if (option_ == EncodingOption::charset)
+    message +=
+        "Name the encoding in Content-Type, as in charset=windows-1252 or utf-16, or send UTF-8.";
+  else
+    message += "Save it as UTF-8.";
+  return fail(ErrorCode::malformed_request, message);
 }
 
 Result<std::string> decode_text(std::string_view bytes, const TextOptions& options) {

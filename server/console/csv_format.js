@@ -5,13 +5,13 @@ import { html } from "./ui.js";
  * @typedef {{encoding: string, separator: string, decimal: string, header_line: string, spaces?: string,
  *            empty_rows?: string, repeated_headers?: string, formulas?: string, blobs?: string,
  *            conversions?: string}} Format
- *          Empty: detected.
+ *          Empty: UTF-8 for the encoding, and otherwise detected.
  * @typedef {{target: HTMLInputElement}} InputChange
  */
 
-const ENCODINGS = ["UTF-8", "Windows-1252", "Windows-1250", "Windows-1251", "Windows-1253", "Windows-1254",
-                   "Windows-1255", "Windows-1256", "Windows-1257", "ISO-8859-2", "ISO-8859-15", "Macintosh", "KOI8-R",
-                   "Shift_JIS", "EUC-JP", "EUC-KR", "GBK", "Big5", "CP850", "CP852", "CP866", "UTF-16LE", "UTF-16BE"];
+const ENCODINGS = ["Windows-1252", "Windows-1250", "Windows-1251", "Windows-1253", "Windows-1254", "Windows-1255",
+                   "Windows-1256", "Windows-1257", "ISO-8859-2", "ISO-8859-15", "Macintosh", "KOI8-R", "Shift_JIS",
+                   "EUC-JP", "EUC-KR", "GBK", "Big5", "CP850", "CP852", "CP866", "UTF-16", "UTF-16LE", "UTF-16BE"];
 const CHOICES = /** @type {const} */ ([
   ["encoding", "Encoding", ENCODINGS],
   ["separator", "Separator", ["comma", "semicolon", "tab", "pipe"]],
@@ -37,7 +37,7 @@ export function FormatFields({ format, preview, onChange }) {
   const field = ([name, title, values]) => html`
     <label>${title}
       <select value=${format[name] ?? ""} onChange=${set(name)}>
-        <option value="">${detected(name)}</option>
+        <option value="">${name === "encoding" ? "UTF-8" : detected(name)}</option>
         ${values.map((value) => html`<option value=${value}>${value}</option>`)}
       </select>
     </label>`;
@@ -69,7 +69,7 @@ function controlFor(name, value) {
  * @type {(message: string) => string}
  */
 export const withOwnAdvice = (message) => message
-  .replace(/in Content-Type, as in "; charset=([\w-]+)", or send UTF-8/, (_, name) =>
-    `under “Encoding”, such as ${ENCODINGS.find((each) => each.toLowerCase() === name) ?? name}, or save the file as UTF-8`)
+  .replace(/in Content-Type, as in .*, or send UTF-8/,
+           "under “Encoding”, such as Windows-1252 or UTF-16, or save the file as UTF-8")
   .replace(/(?<=(?:\b(?:use|with|or)|[:,]) )([a-z_]+)=(,*\w+)(?=[., ]|$)/g, (all, name, value) => controlFor(name, value) ?? all)
   .replace(" With create=true, it is created.", "");

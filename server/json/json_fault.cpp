@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "core/text/encodings.hpp"
 #include "core/text/utf8.hpp"
 
 namespace quorate {
@@ -24,19 +23,9 @@ std::string not_json_at(std::string_view text, std::size_t at) {
 
 std::string describe_json_fault(std::string_view text, std::size_t offset,
                                 std::string_view reason) {
-  if (const std::string_view format = binary_format(text); !format.empty())
-    return std::string(kNotJson) + ": it is " + std::string(format) + ".";
-  std::string_view wide = marked_encoding(text);
-  if (wide.empty()) wide = wide_encoding(text);
-  if (wide.ends_with("LE") || wide.ends_with("BE")) {
-    // A line that was cut from a stream may start within a character, so the byte order is unsure.
-    wide.remove_suffix(2);
-    return std::string(kNotJson) + ": it is in " + std::string(wide) + ". Send it as UTF-8.";
-  }
-  if (const std::size_t valid = utf8_prefix_length(text); valid < text.size()) {
-    return not_json_at(text, valid) +
-           "it is not UTF-8, but in an encoding such as Windows-1252. Send it as UTF-8.";
-  }
+  const std::size_t valid = std::min(utf8_prefix_length(text), text.find('\0'));
+  if (valid < text.size())
+    return not_json_at(text, valid) + "it is not UTF-8 text. Send it as UTF-8.";
   const std::string message = not_json_at(text, offset) + std::string(reason) + ".";
   // A CR at the end is what is left of a CRLF.
   const bool follows_cr =

@@ -15,12 +15,9 @@ boost::asio::awaitable<Result<void>> ScriptText::read(std::string& out) {
   if (request_->upload != nullptr) chunk = co_await request_->upload->next();
   if (!chunk) co_return fail(chunk);
   is_over_ = chunk->empty();
-  const std::size_t begin = out.size();
   Result<void> decoded =
       decoder_.decode(request_->upload == nullptr ? request_->body : *chunk, out);
   if (decoded && is_over_) decoded = decoder_.finish(out);
-  if (decoded && out.find('\0', begin) != std::string::npos)
-    co_return fail(ErrorCode::malformed_request, "The script contains a zero byte.");
   co_return decoded;
 }
 

@@ -23,7 +23,7 @@ FORMS = {
     "announced separator": ("sep=;\n" + CLEAN.replace(",", ";"), "semicolon"),
     "spaces and quotes": (CLEAN.replace(",", ", ").replace("Paris", '"Paris"'), "spaces"),
     "CR": (CLEAN.replace("\n", "\r"), ""),
-    "UTF-16": (CLEAN.replace("\n", "\r\n").encode("utf-16"), ""),
+    "CR LF": (CLEAN.replace("\n", "\r\n"), ""),
     "quotes and a mark": ('\ufeff"id","name","city"\n"1","Zoë","London"\n"2","Grace","Paris"', ""),
     "empty rows": (CLEAN + "\n \n\n", "3 empty rows, the first on line 4"),
     "title": ("Sales report\n" + CLEAN, 'title row on line 1: "Sales report"'),
@@ -175,7 +175,7 @@ def test_headers_and_options(server, load):
 def test_a_bad_file_names_its_cause_and_leaves_nothing(server, load):
     for data, cause in ((CLEAN.encode("cp1252"), "windows-1252"), (CLEAN + "3,a,b,c\n", "Line 4 has 4 fields, not 3"),
                         (CLEAN + '3,"a\nb",c\n4\n', "Line 6 has 1 field"), (CLEAN + '3,"a,b\n', "Line 4 has quotes"),
-                        (b"PK\x03\x04" + bytes(600), "not text")):
+                        (CLEAN.encode("utf-16"), "Line 1 is not UTF-8"), (CLEAN + "3,a\0,b\n", "Line 4 has a NUL")):
         is_done, said = load(data)
         assert not is_done and cause in said and not has_table(server), said
     assert load(CLEAN.encode("cp1252"), encoding="windows-1252")[0] and server.rows("SELECT * FROM t") == PEOPLE
@@ -184,13 +184,14 @@ def test_a_bad_file_names_its_cause_and_leaves_nothing(server, load):
 @pytest.mark.sqlite_only
 def test_records_may_end_anywhere_in_a_chunk(server, load):
     texts = [f'"é{i}\r\n' + "x" * (i % 50) for i in range(8_000)] + ["y" * 700_000]
-    assert load(("text\r\n" + "".join('"' + text.replace('"', '""') + '"\r\n' for text in texts)).encode("utf-16"))[0]
+    data = "text\r\n" + "".join('"' + text.replace('"', '""') + '"\r\n' for text in texts)
+    assert load(data.encode("utf-16"), encoding="utf-16")[0]
     assert server.rows("SELECT text FROM t") == [[text] for text in texts]
 
 
 def test_a_preview_changes_nothing(server):
     data = "Report\nID;Zip;Amount\n1;007;12,50\n\n".encode("utf-16")
-    preview = upload(server, data, table="t", create="true", preview="true").json()
+    preview = upload(server, data, "utf-16le", table="t", create="true", preview="true").json()
     assert len(preview.pop("notes")) == 5 and not has_table(server)
     assert preview == {
         "encoding": "UTF-16LE", "separator": "semicolon", "header_line": 2,
@@ -271,7 +272,7 @@ def test_lines_of_json_in_any_encoding(server):
     path, lines = "/v1/ingest?sql=INSERT INTO t VALUES (?)", '["a"]\r["Zoë"]\r\n'
     refused = server.post_raw(path, lines.encode("cp1252"), "application/x-ndjson")
     assert "charset=windows-1252" in assert_problem(refused, 400, "malformed_request", line=2)["detail"]
-    for encoding, parameter in (("cp1252", "; charset=windows-1252"), ("utf-16", ""), ("utf-8-sig", "")):
+    for encoding, parameter in (("cp1252", "; charset=cp1252"), ("utf-16", "; charset=utf-16"), ("utf-8-sig", "")):
         assert server.post_raw(path, lines.encode(encoding), "application/x-ndjson" + parameter).ok
     assert server.rows("SELECT a FROM t") == [["a"], ["Zoë"]] * 3
 

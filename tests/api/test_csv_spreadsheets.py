@@ -63,17 +63,3 @@ def test_options_keep_what_is_skipped_by_default(server, tmp_path):
     assert load_csv("api", server, tmp_path, "a, b\n,\na, b\n", **options)[0]
     assert load_csv("api", server, tmp_path, 'a,b\n"",\n')[0]
     assert server.rows("SELECT * FROM t") == [[None, None], ["a", " b"], ["", None]]
-
-
-@pytest.mark.parametrize("way", ["shell", "api"])
-def test_the_candidates_for_an_encoding_have_samples(server, tmp_path, way):
-    for text, encoding, word in (
-        ("Novák\nDvořák\nČerný", "Windows-1250", "Dvořák"), ("Łódź\nGdańsk", "Windows-1250", "Łódź"),
-        ("Søren\nÅse", "Windows-1252", "Søren"), ("Yılmaz\nDoğan", "Windows-1254", "Yılmaz"),
-        ("Москва", "Windows-1251", "Москва"), ("Müller\nJörg", "Macintosh", "Müller"),
-        ("Αθήνα", "Windows-1253", "Αθήνα"), ("東京タワー", "Shift_JIS", "東京タワー"), ("서울", "EUC-KR", "서울"),
-    ):
-        is_done, said = load_csv(way, server, tmp_path, f"name\n{text}\n".encode(encoding))
-        assert not is_done and word in said.partition(f'{encoding} ("')[2].partition('")')[0], said
-        if encoding == "Windows-1250":
-            assert "windows-1250" in said and "windows-1252" not in said

@@ -135,7 +135,7 @@ def test_the_shell_loads_a_dump_whole(make_server, tmp_path, form):
         data = text.encode("utf-16") if form == "utf-16" else text.encode()
         (tmp_path / "dump.sql").write_bytes(data)
         data = b".read dump.sql\n" if form == "read" else data
-        command = [BINARY, "sql", "--url", server.url]
+        command = [BINARY, "sql", "--url", server.url, *(["--encoding", form] if form == "utf-16" else [])]
         return subprocess.run(command, input=data, cwd=tmp_path, capture_output=True, check=False, timeout=60)
 
     wanted = make_source(tmp_path / "app.db")
@@ -181,7 +181,7 @@ def test_a_long_script_is_all_or_nothing_and_happens_once(make_server):
     script = many_rows(60_000)
     problem = assert_problem(post(server, script + "INSERT INTO item VALUES(7,'');\n"), 422, "constraint_failed")
     assert problem["detail"].startswith("Line 60002: UNIQUE")
-    assert "Windows-1252" in post(server, script.encode() + b"INSERT INTO item VALUES(-1,'Zo\xeb');").json()["detail"]
+    assert "Line 60002 is" in post(server, script.encode() + b"INSERT INTO item VALUES(-1,'Zo\xeb');").json()["detail"]
     assert "Line 60002" in outcome(server, script + "SELECT nothing", progress="true")["detail"]
     assert post(server, script, dry_run="true").json()["results"] == []
     assert tables(server) == []
@@ -214,11 +214,12 @@ def test_scripts_in_any_encoding(make_server):
     server = make_server()
     server.must_write("CREATE TABLE name (a)")
     script = "-- a name\nINSERT INTO name VALUES ('Zoë');\n"
-    assert post(server, script.encode("utf-16")).ok
+    assert post(server, script.encode("utf-16"), {"Content-Type": "application/sql; charset=utf-16"}).ok
     assert post(server, script.replace("\n", "\r")).ok
     assert post(server, iter([script.encode()[:-5], script.encode()[-5:]])).json()["results"][0]["rows_affected"] == 1
     assert post(server, script.encode("cp1252"), {"Content-Type": "application/sql; charset=windows-1252"}).ok
-    assert "charset=" in assert_problem(post(server, script.encode("cp1252")), 400, "malformed_request")["detail"]
+    for data in (script.encode("cp1252"), script.encode("utf-16"), script.encode("utf-16-le"), script + "\0"):
+        assert "charset=" in assert_problem(post(server, data), 400, "malformed_request")["detail"]
     assert server.rows("SELECT a FROM name") == [["Zoë"]] * 4
 
 

@@ -136,12 +136,22 @@ def test_a_late_file_runs_with_a_note_and_a_renamed_one_does_not(migrator):
 def test_every_form_of_a_file_is_the_same_migration(migrator):
     text = "-- migrate:up\n-- It's first.\n" + step("Zoë\nMüller") + "-- migrate:down\n" + DOWN
     forms = [text.replace("\n", end).encode() for end in ("\n", "\r\n", "\r")]
-    forms += [text.encode(name) for name in ("utf-8-sig", "utf-16", "utf-16-be", "cp1252")]
+    forms += [text.encode(name) for name in ("utf-8-sig", "cp1252")]
     files = {f"{number}.sql": form for number, form in enumerate(forms)}
     migrator.run(files, "--encoding", "windows-1252")
     assert migrator.steps() == ["Zoë\nMüller"] * len(forms)
     converted = dict(zip(files, forms[1:] + forms[:1], strict=True))
     assert migrator.run(converted, "--encoding", "windows-1252") == "nothing to apply\n"
+
+
+def test_a_file_in_utf_16_needs_the_option_and_keeps_its_checksum(migrator):
+    files = {"001_a.sql": dbmate("Zoë"), "0025_b.sql": dbmate(2), "003_c.sql": dbmate(3)}
+    wide = {name: text.encode("utf-16") for name, text in files.items()}
+    assert "Line 1 is not UTF-8. Name the encoding, as in --encoding" in migrator.run(wide, status=1)
+    migrator.run(wide, "--encoding", "utf-16")
+    assert migrator.steps() == ["Zoë", "2", "3"]
+    assert "Line 1 is not UTF-8" in migrator.run(wide, status=1)
+    assert migrator.run(files) == "nothing to apply\n"
 
 
 def test_other_line_ends_than_those_of_the_file_are_data(migrator):

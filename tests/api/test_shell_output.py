@@ -40,12 +40,13 @@ def test_sql_in_another_encoding_is_named_and_nothing_of_it_runs(server, table, 
         refusals = [run(server, stdin=file), run(server, f".read {path}")]
     refusals.append(run(server, script.splitlines()[1].encode("cp1252")))
     refusals.append(run(server, input=script.splitlines()[1].encode("cp1252")))
+    refusals.append(run(server, input=script.encode("utf-16-le")))
     for refusal in refusals:
         assert refusal.returncode == 1 and "--encoding windows-1252" in refusal.stderr
     assert server.rows(f"SELECT value FROM {table}") == []
     assert run(server, "--encoding", "windows-1252", input=path.read_bytes()).returncode == 0
     assert run(server, f".read --encoding cp1252 {path}").returncode == 0
-    assert run(server, input=script.encode("utf-16")).returncode == 0
+    assert run(server, "--encoding", "utf-16", input=script.encode("utf-16")).returncode == 0
     assert server.rows(f"SELECT value FROM {table}") == [["a"], ["Zoë €"]] * 3
 
 

@@ -10,42 +10,43 @@ from conftest import assert_problem
 from tests.harness import commands
 
 TOKEN = "0123456789abcdef" * 3
-ENCODINGS = ["utf-8-sig", "utf-16", "utf-16-be"]
+OTHER_ENCODINGS = ["cp1252", "utf-16", "utf-16-be"]
 
 
 def quorate(*arguments, given=b"", **environment):
     return commands.quorate(*arguments, input=given, env=commands.environment(**environment), status=None, text=False)
 
 
-@pytest.mark.parametrize("encoding", ENCODINGS)
-def test_a_token_and_a_password_work_in_any_form(make_server, tmp_path, encoding):
-    (tmp_path / "token").write_bytes(f"{TOKEN}\r\n".encode(encoding))
+def test_a_token_and_a_password_may_have_a_byte_order_mark(make_server, tmp_path):
+    (tmp_path / "token").write_bytes(f"{TOKEN}\r\n".encode("utf-8-sig"))
     node = make_server("--db", tmp_path / "only.db", "--admin-token-file", tmp_path / "token")
     password = "Zoë's long password"
     line = f"{password}\r\n"
     add = ["user", "set", "zoe", "--role", "read", "--password", "--url", node.url]
-    refused = quorate(*add, given=line.encode("cp1252"), QUORATE_TOKEN=TOKEN)
-    assert refused.returncode == 1 and b"Windows-1252" in refused.stderr
-    added = quorate(*add, given=line.encode(encoding), QUORATE_TOKEN=f"\ufeff{TOKEN}\r")
+    for encoding in OTHER_ENCODINGS:
+        refused = quorate(*add, given=line.encode(encoding), QUORATE_TOKEN=TOKEN)
+        assert refused.returncode == 1 and b"Save it as UTF-8." in refused.stderr
+    added = quorate(*add, given=line.encode("utf-8-sig"), QUORATE_TOKEN=f"\ufeff{TOKEN}\r")
     assert added.returncode == 0, added
     assert requests.get(node.url + "/v1/tables", auth=(b"zoe", password.encode()), timeout=30).status_code == 200
     # What follows the password is the shell's input.
-    shell = quorate("sql", "--login", "zoe", "--url", node.url, given=line.encode(encoding) + b"SELECT 6 * 7;\n")
+    shell = quorate("sql", "--login", "zoe", "--url", node.url, given=line.encode("utf-8-sig") + b"SELECT 6 * 7;\n")
     assert b"42" in shell.stdout, shell
 
 
-def test_a_configuration_file_is_read_or_its_encoding_named(tmp_path):
+def test_a_configuration_file_must_be_utf_8(tmp_path):
     path = tmp_path / "quorate.toml"
     text = f'# Zoë\ndb = "{tmp_path}/Müller.db"\n'
-    forms = [text.encode(name) for name in ENCODINGS] + [text.replace("\n", end).encode() for end in ("\r\n", "\r")]
+    forms = [text.encode("utf-8-sig")] + [text.replace("\n", end).encode() for end in ("\r\n", "\r")]
     for form in forms:
         path.write_bytes(form)
         shown = quorate("config", "check", "--config", path)
         assert shown.returncode == 0 and "Müller.db" in shown.stdout.decode(), shown
-    path.write_bytes(text.encode("cp1252"))
-    refused = quorate("config", "check", "--config", path)
-    assert refused.returncode != 0
-    assert f"{path}: Line 1 is not UTF-8. The text looks like Windows-1252." in refused.stderr.decode()
+    for encoding in OTHER_ENCODINGS:
+        path.write_bytes(text.encode(encoding))
+        refused = quorate("config", "check", "--config", path)
+        assert refused.returncode != 0
+        assert f"{path}: Line 1 " in refused.stderr.decode() and b"Save it as UTF-8." in refused.stderr
 
 
 def test_json_may_have_a_byte_order_mark(server):
@@ -53,17 +54,14 @@ def test_json_may_have_a_byte_order_mark(server):
     assert answer.json()["rows"] == [["Zoë"]]
 
 
-@pytest.mark.parametrize(
-    ("encoding", "name"),
-    [("utf-16", "UTF-16"), ("utf-16-be", "UTF-16"), ("utf-32", "UTF-32"), ("cp1252", "Windows-1252")],
-)
-def test_json_in_another_encoding_is_refused_by_its_name(server, encoding, name):
+@pytest.mark.parametrize("encoding", OTHER_ENCODINGS)
+def test_json_in_another_encoding_is_refused(server, encoding):
     body = '{"statements": [{"sql": "SELECT \'Zoë\'"}]}\n'.encode(encoding)
     answer = server.post_raw("/v1/transactions", body)
     assert_problem(answer, 400, "malformed_request")
-    assert name in answer.json()["detail"]
+    assert "Send it as UTF-8." in answer.json()["detail"]
     lines = server.post_raw("/v1/transactions", body, "application/x-ndjson").text.splitlines()
-    assert name in json.loads(lines[0])["error"]["detail"]
+    assert "Send it as UTF-8." in json.loads(lines[0])["error"]["detail"]
 
 
 def test_lines_that_end_with_cr_alone_are_named(server):

@@ -58,7 +58,7 @@ Result<MigrationOptions> read_options(MigrateFlags& flags) {
 int migrate(MigrateFlags& flags) {
   if (flags.is_for_all && flags.is_database_explicit)
     return report_failure("Give either --all or --database.");
-  auto directory = read_migration_directory(flags.folder, flags.left_out);
+  auto directory = read_migration_directory(flags.folder, flags.left_out, flags.encoding);
   if (!directory) return report_failure(directory.error().message);
   const Result<MigrationOptions> options = read_options(flags);
   if (!options) return report_failure(options.error().message);
@@ -114,7 +114,7 @@ void add_migrate_command(CLI::App& app, std::function<int()>& chosen) {
       ->type_name("NAME");
   command
       .add_option("--encoding", flags->encoding,
-                  "The encoding of files that are not Unicode, such as windows-1252.")
+                  "The encoding of files that are not UTF-8, such as windows-1252 or utf-16.")
       ->type_name("NAME");
   command.add_option("--skip", flags->left_out, "Leave this file or directory out. Repeatable.")
       ->type_name("NAME")

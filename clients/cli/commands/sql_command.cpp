@@ -145,8 +145,8 @@ void add_sql_command(CLI::App& app, std::function<int()>& chosen) {
       ->check(CLI::IsMember({"escape", "keep"}));
   command
       .add_option("--encoding", flags->encoding,
-                  "The encoding of standard input and of files, such as windows-1252. UTF-8 and "
-                  "UTF-16 are detected.")
+                  "The encoding of standard input and of files, such as windows-1252 or utf-16. "
+                  "The default is UTF-8.")
       ->type_name("NAME");
 }
 

@@ -3,10 +3,10 @@
 
 #include "clients/cli/migrations/migration_layouts.hpp"
 #include "clients/cli/migrations/migration_names.hpp"
+#include "clients/cli/migrations/migration_text.hpp"
 #include "clients/cli/migrations/migration_versions.hpp"
 #include "clients/cli/migrations/migration_words.hpp"
 #include "core/text/line_ends.hpp"
-#include "core/text/text_decoder.hpp"
 #include "core/util/ascii.hpp"
 
 namespace quorate {
@@ -20,9 +20,9 @@ bool has_whole_number(const std::string& name) {
 }
 
 // Returns the tool whose Up marker the file has. A file that cannot be read is reported later.
-MigrationLayout layout_by_marker(const std::filesystem::path& path) {
+MigrationLayout layout_by_marker(const std::filesystem::path& path, const std::string& encoding) {
   const std::string bytes = read_migration_bytes(path).value_or("");
-  const std::string text = decode_text(bytes).value_or(bytes);
+  const std::string text = decode_migration(bytes, encoding).value_or(bytes);
   for (std::string_view rest = text; !rest.empty();) {
     const std::string_view line = trim_blanks(take_line(rest).text);
     if (!line.starts_with("--")) continue;
@@ -35,12 +35,13 @@ MigrationLayout layout_by_marker(const std::filesystem::path& path) {
 }
 
 // Files that no one tool would accept as they are count as plain.
-MigrationLayout find_flat_layout(const MigrationFiles& files, const FileNames& sql) {
+MigrationLayout find_flat_layout(const MigrationFiles& files, const FileNames& sql,
+                                 const std::string& encoding) {
   std::set<MigrationLayout> signs;
   for (const std::string& name : sql) {
     const MigrationLayout sign = has_ending(name, ".up.sql")
                                      ? MigrationLayout::pairs
-                                     : layout_by_marker(files.path_of(name));
+                                     : layout_by_marker(files.path_of(name), encoding);
     if ((sign != MigrationLayout::plain || is_digit(name[0])) && !has_whole_number(name))
       return MigrationLayout::plain;
     if (sign != MigrationLayout::plain) signs.insert(sign);
@@ -70,10 +71,11 @@ void object_to_doubtful_order(std::vector<Migration>& migrations) {
 
 }  // namespace
 
-Result<MigrationDirectory> read_flat_layout(MigrationFiles& files, const FileNames& top) {
+Result<MigrationDirectory> read_flat_layout(MigrationFiles& files, const FileNames& top,
+                                            const std::string& encoding) {
   FileNames sql = top;
   std::erase_if(sql, [](const std::string& name) { return !has_ending(name, ".sql"); });
-  const MigrationLayout layout = find_flat_layout(files, sql);
+  const MigrationLayout layout = find_flat_layout(files, sql, encoding);
   std::vector<Migration> migrations;
   for (const std::string& name : top) {
     Migration migration{.name = name,

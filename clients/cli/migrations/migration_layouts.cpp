@@ -17,7 +17,8 @@ bool has_flyway_below(const MigrationFiles& files, const FileNames& top) {
   return found && std::ranges::any_of(found->migrations, is_flyway_migration, &Migration::name);
 }
 
-Result<MigrationDirectory> read_layout(MigrationFiles& files, const FileNames& top) {
+Result<MigrationDirectory> read_layout(MigrationFiles& files, const FileNames& top,
+                                       const std::string& encoding) {
   if (files.has(kDrizzleJournal)) return read_journal_layout(files, top);
   const auto holds_migration = [&files](const std::string& name) {
     return name.ends_with('/') && (files.has(name + "migration.sql") || files.has(name + "up.sql"));
@@ -26,7 +27,7 @@ Result<MigrationDirectory> read_layout(MigrationFiles& files, const FileNames& t
   if (std::ranges::any_of(top, is_flyway_migration) ||
       (std::ranges::none_of(top, is_sql_file) && has_flyway_below(files, top)))
     return read_flyway_layout(files, top);
-  return read_flat_layout(files, top);
+  return read_flat_layout(files, top, encoding);
 }
 
 // A tool's history could not tell them apart.
@@ -59,11 +60,12 @@ std::unexpected<Error> no_migrations(const std::string& directory, const FileNam
 }  // namespace
 
 Result<MigrationDirectory> read_migration_directory(const std::string& directory,
-                                                    const std::vector<std::string>& left_out) {
+                                                    const std::vector<std::string>& left_out,
+                                                    const std::string& encoding) {
   MigrationFiles files(directory, left_out);
   const Result<FileNames> top = files.list();
   if (!top) return fail(top);
-  Result<MigrationDirectory> found = read_layout(files, *top);
+  Result<MigrationDirectory> found = read_layout(files, *top, encoding);
   if (!found) return found;
   if (found->migrations.empty()) return no_migrations(directory, *top);
   if (found->layout != MigrationLayout::plain && found->layout != MigrationLayout::drizzle)

@@ -13,12 +13,14 @@ namespace quorate {
 // Every entry of the directory is either a migration or skipped. Errors: it cannot be read, has no
 // migrations, or mixes layouts.
 Result<MigrationDirectory> read_migration_directory(const std::string& directory,
-                                                    const std::vector<std::string>& left_out);
+                                                    const std::vector<std::string>& left_out,
+                                                    const std::string& encoding);
 
 // The readers of the layouts. `top` is the list of the root.
 
 // Plain files, goose, dbmate, golang-migrate and sqlx.
-Result<MigrationDirectory> read_flat_layout(MigrationFiles& files, const FileNames& top);
+Result<MigrationDirectory> read_flat_layout(MigrationFiles& files, const FileNames& top,
+                                            const std::string& encoding);
 // Also searches the directories below.
 Result<MigrationDirectory> read_flyway_layout(MigrationFiles& files, const FileNames& top);
 // A directory for each migration: Prisma, Diesel, and Drizzle from release 1.

@@ -105,6 +105,7 @@ class MigrationPlanner {
                              !file.matches(tool.checksum, *checksum);
     if (has_changed && migration.kind == Kind::repeatable) return add_pending(migration, file);
     if (has_changed && !tool.allows_changes) {
+      if (!file.text()) return refuse_file(migration.name, file.text().error().message);
       return refuse_file(migration.name, "It has changed since " + tool.tool +
                                              " applied it. Take the change back. If " + tool.table +
                                              " is another application's history, use --table.");

@@ -80,16 +80,19 @@ std::string checksum_of(MigrationChecksum kind, std::string_view bytes) {
 
 }  // namespace
 
+Result<std::string> decode_migration(std::string_view bytes, const std::string& encoding) {
+  Result<std::string> text = decode_text(bytes, {.option = EncodingOption::flag});
+  if (text || encoding.empty()) return text;
+  return decode_text(bytes, {.encoding = encoding, .option = EncodingOption::flag});
+}
+
 Result<MigrationText> MigrationText::read(const Migration& migration, const std::string& encoding,
                                           SqlDialect dialect) {
   Result<std::string> bytes = read_migration_bytes(migration.path);
   if (!bytes) return fail(bytes);
   MigrationText file;
   file.bytes_ = std::move(*bytes);
-  // A directory grows over years, so only some of its files may be in the named encoding.
-  file.text_ = decode_text(file.bytes_, {.option = EncodingOption::flag});
-  if (!file.text_ && !encoding.empty())
-    file.text_ = decode_text(file.bytes_, {.encoding = encoding, .option = EncodingOption::flag});
+  file.text_ = decode_migration(file.bytes_, encoding);
   if (file.text_) file.text_ = with_own_ends_as_lf(*file.text_, dialect);
   if (file.text_) file.identity_ = *file.text_;
   return file;

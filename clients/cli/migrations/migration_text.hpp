@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "clients/cli/migrations/migration.hpp"
 #include "core/sql/sql_lexer.hpp"
@@ -22,9 +23,13 @@ enum class MigrationChecksum : std::uint8_t {
   crc32,
 };
 
+// Returns a migration as UTF-8. A directory grows over years, so `encoding` is only that of the
+// files that are not UTF-8. It may be empty.
+Result<std::string> decode_migration(std::string_view bytes, const std::string& encoding);
+
 class MigrationText {
  public:
-  // `encoding` is that of files that are not Unicode, or empty. Error: the file cannot be read.
+  // `encoding` is as for decode_migration(). Error: the file cannot be read.
   static Result<MigrationText> read(const Migration& migration, const std::string& encoding,
                                     SqlDialect dialect);
 

@@ -10,7 +10,7 @@ namespace {
 
 constexpr const char* kImportHelp = R"(.import [OPTIONS] FILE TABLE
 Inserts a CSV file, and creates the table if needed. What no option says is detected, if it is certain.
-  --encoding NAME      Such as windows-1252
+  --encoding NAME      Such as windows-1252 or utf-16
   --separator WHICH    comma, semicolon, tab or pipe
   --csv                The same as --separator comma
   --decimal WHICH      The decimal mark: point or comma

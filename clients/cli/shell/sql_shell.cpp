@@ -4,8 +4,6 @@
 #include <utility>
 
 #include "clients/cli/shell/shell_commands.hpp"
-#include "core/text/encoding_candidates.hpp"
-#include "core/text/encodings.hpp"
 #include "core/text/utf8.hpp"
 
 namespace quorate {
@@ -34,9 +32,8 @@ bool SqlShell::take_line(std::string_view line, std::string_view end) {
   // Only an argument of the program can get here without having been decoded.
   if (!is_utf8(line)) {
     return report(fail(ErrorCode::malformed_request,
-                       "The SQL is not UTF-8. " + describe_candidates(encoding_candidates(line)) +
-                           " Pipe it to quorate sql with the right encoding, as in --encoding " +
-                           to_lower(likely_encoding(line, 0)) + "."));
+                       "The SQL is not UTF-8. Pipe it to quorate sql and name its encoding, as in "
+                       "--encoding windows-1252."));
   }
   text_ += line;
   // Only a semicolon ends a statement, so long ones are not read again with each line.

@@ -1,4 +1,4 @@
-// Reads an upload as UTF-8, whatever encoding it is sent in.
+// Reads an upload as UTF-8, from the encoding that its Content-Type names.
 #pragma once
 
 #include <cstddef>

@@ -33,9 +33,11 @@ unsigned char* octets_in(std::string& bytes) {
 Result<BackupKey> BackupKey::read(const std::string& file) {
   if (sodium_init() < 0) throw std::runtime_error("libsodium cannot be used on this machine");
   const Result<std::string> text = read_text_file(file, kMostKeyFileBytes);
-  if (!text &&
-      (text.error().code == ErrorCode::io_error || text.error().code == ErrorCode::not_found))
-    return fail(ErrorCode::io_error, "--backup-key-file: " + text.error().message);
+  if (!text && text.error().code != ErrorCode::limit_exceeded) {
+    const bool is_malformed = text.error().code == ErrorCode::malformed_request;
+    return fail(is_malformed ? ErrorCode::malformed_request : ErrorCode::io_error,
+                "--backup-key-file: " + text.error().message);
+  }
   std::array<unsigned char, crypto_kdf_KEYBYTES> given{};
   std::size_t size = 0;
   if (!text ||

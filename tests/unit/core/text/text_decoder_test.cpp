@@ -39,48 +39,64 @@ TEST_CASE("text: every form of Unicode gives the same text, wherever its chunks 
   const std::string clean = "id,имя\r\nZoë 😀\n";
   const std::u16string_view narrow = u"\uFEFFid,имя\r\nZoë 😀\n";
   const std::u32string_view wide = U"\uFEFFid,имя\r\nZoë 😀\n";
-  std::vector<std::string> forms{clean, "\xEF\xBB\xBF" + clean, "\xEF\xBB\xBF\xEF\xBB\xBF" + clean};
+  std::vector<std::pair<std::string, std::string>> forms{
+      {"", clean}, {"", "\xEF\xBB\xBF" + clean}, {"utf-8", "\xEF\xBB\xBF\xEF\xBB\xBF" + clean}};
   for (const bool is_big_endian : {false, true}) {
+    const std::string order = is_big_endian ? "be" : "le";
+    forms.emplace_back("utf-16", bytes_of(narrow, is_big_endian));
+    forms.emplace_back("utf-32", bytes_of(wide, is_big_endian));
     for (const std::size_t first : {0, 1}) {
-      forms.push_back(bytes_of(narrow.substr(first), is_big_endian));
-      forms.push_back(bytes_of(wide.substr(first), is_big_endian));
+      forms.emplace_back("utf-16" + order, bytes_of(narrow.substr(first), is_big_endian));
+      forms.emplace_back("utf-32" + order, bytes_of(wide.substr(first), is_big_endian));
     }
   }
-  for (const std::string& form : forms) {
-    for (std::size_t size = 1; size <= form.size(); ++size) CHECK(decoded(form, {}, size) == clean);
+  for (const auto& [encoding, form] : forms) {
+    for (std::size_t size = 1; size <= form.size(); ++size)
+      CHECK(decoded(form, {.encoding = encoding}, size) == clean);
+    if (!form.ends_with(clean)) CHECK(decoded(form).starts_with("Line 1 "));
   }
-  CHECK(decoded(bytes_of<char16_t>(u"имя,город\n", false)) == "имя,город\n");
-  CHECK(decoded(std::string("one \0 is data\n", 14)).size() == 14);
   CHECK(decoded("").empty());
+  CHECK(decoded("", {.encoding = "utf-16"}).empty());
 }
 
-TEST_CASE("text: a named encoding is read, unless a mark says otherwise") {
+TEST_CASE("text: a byte order mark must not contradict the encoding") {
+  for (const std::size_t size : {1, 100}) {
+    CHECK(decoded("\xEF\xBB\xBFZoë", {.encoding = "cp1252"}, size).contains("marked as UTF-8"));
+    CHECK(decoded(bytes_of<char16_t>(u"ab", true), {.encoding = "utf-16"}, size)
+              .contains("name it UTF-16LE or UTF-16BE"));
+    for (const bool is_big_endian : {false, true}) {
+      CHECK(decoded(bytes_of<char16_t>(u"\uFEFFab", is_big_endian),
+                    {.encoding = is_big_endian ? "utf-16le" : "utf-16be"}, size)
+                .contains("another byte order"));
+    }
+  }
+}
+
+TEST_CASE("text: a named encoding is read") {
   CHECK(decoded("Zo\xEB \x80", {.encoding = "latin1"}) == "Zoë €");
   CHECK(decoded("a\n\x93\xFA\x96\x7B\\", {.encoding = "Shift_JIS"}, 1) == "a\n日本\\");
   CHECK(decoded("abc", {.encoding = "cp1258"}) == "abc");
-  CHECK(decoded("\xEF\xBB\xBFZoë", {.encoding = "cp1252"}) == "Zoë");
-  CHECK(decoded(bytes_of<char16_t>(u"ab", true), {.encoding = "utf-16"}) == "ab");
   for (const char* name : {"klingon", "utf-8//IGNORE", "iso-8859-99"})
     CHECK(decoded("a", {.encoding = name}).contains("is not supported"));
   CHECK(charset_of("text/csv; header=present; Charset=\"UTF-16\"") == "UTF-16");
   CHECK(charset_of("text/csv").empty());
 }
 
-TEST_CASE("text: invalid bytes name the line, the likely encoding and the option") {
+TEST_CASE("text: invalid bytes and NULs name the line and the option") {
   for (const std::size_t size : {1, 2, 3, 100}) {
     const std::string said =
         decoded("a\r\nb\rc\nZo\xEB M\xFCller", {.option = EncodingOption::flag}, size);
-    CHECK(said.starts_with("Line 4 is not UTF-8. It may be Windows-1252 (\""));
-    CHECK(said.ends_with("as in --encoding windows-1252, or save it as UTF-8."));
+    CHECK(said.starts_with("Line 4 is not UTF-8. Name the encoding, as in --encoding "));
+    CHECK(decoded(std::string("a\nb\0\n\xFF", 6), {}, size) ==
+          "Line 2 has a NUL byte. Save it as UTF-8.");
   }
-  CHECK(decoded("\xCC\xEE\xF1\xEA\xE2\xE0", {.option = EncodingOption::charset})
-            .contains("charset=windows-1251"));
-  CHECK(decoded("Zoë\nZo\xEB\n").starts_with("Line 2 is not UTF-8, unlike the text before it."));
+  CHECK(decoded("\xCC\xEE", {.option = EncodingOption::charset}).contains("charset="));
   CHECK(decoded("a\x81", {.encoding = "cp1252"}).starts_with("Line 1 is not Windows-1252."));
-  CHECK(decoded(bytes_of<char16_t>(u"\uFEFFab", false) + "c").contains("ends within a character"));
-  CHECK(
-      decoded(bytes_of<char16_t>(u"\uFEFFa\n\xD800xy", false)).starts_with("Line 2 is not UTF-16"));
-  CHECK(decoded("\x1F\x8B\x08") == "This is a gzip file, not text.");
+  CHECK(decoded(bytes_of<char16_t>(u"\uFEFFab", false), {.encoding = "cp1252"}).contains("NUL"));
+  const TextOptions wide{.encoding = "utf-16"};
+  CHECK(decoded(bytes_of<char16_t>(u"\uFEFFab", false) + "c", wide).contains("is not UTF-16"));
+  CHECK(decoded(bytes_of<char16_t>(u"\uFEFFa\n\xD800xy", false), wide)
+            .starts_with("Line 2 is not UTF-16"));
 }
 
 TEST_CASE("text: a file is read line by line, up to the line with an invalid byte") {
