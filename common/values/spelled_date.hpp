@@ -1,4 +1,4 @@
-// Reads dates as people and spreadsheets write them, with or without a time.
+// The one parser of dates and times, as people, spreadsheets and programs write them.
 #pragma once
 
 #include <cstdint>
@@ -18,5 +18,8 @@ std::optional<std::string> read_spelled_date(std::string_view text, DateOrder or
 // Returns the instant as SQLite writes it, followed by any fraction without its final zeros, so
 // such texts compare like their times. Returns nullopt unless read_spelled_date() keeps the text.
 std::optional<std::string> utc_time_of(std::string_view iso);
+
+// Returns the Unix time of a time of RFC 3339, which has seconds, and Z or an offset.
+std::optional<std::int64_t> unix_us_of(std::string_view text);
 
 }  // namespace quorate

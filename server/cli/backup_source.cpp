@@ -7,7 +7,7 @@
 #include <iostream>
 
 #include "clients/cli/terminal/progress.hpp"
-#include "core/history/history_time.hpp"
+#include "common/values/spelled_date.hpp"
 
 namespace quorate {
 namespace {
@@ -51,7 +51,7 @@ Result<BackupMoment> parse_moment(const std::string& text) {
     moment.index = std::strtoull(text.c_str(), nullptr, 10);
     return moment;
   }
-  const std::optional<std::int64_t> time_us = parse_history_time(text);
+  const std::optional<std::int64_t> time_us = unix_us_of(text);
   if (!time_us) {
     return fail(
         ErrorCode::malformed_request,

@@ -2,7 +2,7 @@
 
 #include <filesystem>
 
-#include "core/history/history_time.hpp"
+#include "common/values/spelled_date.hpp"
 #include "core/util/unix_time.hpp"
 #include "core/util/whole_number.hpp"
 #include "server/api/handler_tools.hpp"
@@ -22,7 +22,7 @@ std::unexpected<Error> bad_diff_parameter(const std::string& name, const std::st
 Result<void> take_diff_moment(const QueryParameter& given, bool is_before, BackupMoment& moment) {
   moment.index = whole_number<Index>(given.value);
   if (moment.index) return {};
-  const std::optional<std::int64_t> time_us = parse_history_time(given.value);
+  const std::optional<std::int64_t> time_us = unix_us_of(given.value);
   if (!time_us)
     return bad_diff_parameter(given.name,
                               "must be an index, or a time such as 2026-05-01T12:30:00Z");

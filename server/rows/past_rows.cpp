@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/history/history_time.hpp"
+#include "common/values/spelled_date.hpp"
 #include "core/util/whole_number.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/history_access.hpp"
@@ -19,7 +19,7 @@ struct Moment {
 
 Result<Moment> parse_moment(std::string_view text) {
   if (const auto index = whole_number<std::uint64_t>(text)) return Moment{.index = index};
-  if (const auto time_us = parse_history_time(text)) return Moment{.time_us = time_us};
+  if (const auto time_us = unix_us_of(text)) return Moment{.time_us = time_us};
   return fail(ErrorCode::malformed_request,
               "as_of must be an index, or a time with its zone, such as 2026-01-31T09:30:00Z.");
 }

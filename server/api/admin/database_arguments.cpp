@@ -1,7 +1,7 @@
 #include "server/api/admin/database_arguments.hpp"
 
+#include "common/values/spelled_date.hpp"
 #include "core/cluster/database_info.hpp"
-#include "core/history/history_time.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/http/request_target.hpp"
 
@@ -24,7 +24,7 @@ Result<std::optional<BackupMoment>> expect_point_in_time(const JsonPointer& plac
     return moment;
   }
   const std::string* const text = value.as<std::string>();
-  const std::optional<std::int64_t> time_us = text ? parse_history_time(*text) : std::nullopt;
+  const std::optional<std::int64_t> time_us = text ? unix_us_of(*text) : std::nullopt;
   if (!time_us) {
     return malformed(place,
                      "must be an index above 0, or a time such as \"2026-05-01T12:30:00Z\".");

@@ -1,10 +1,10 @@
 #include "server/backup/stores/aws/temporary_keys.hpp"
 
 #include <boost/url/parse.hpp>
-#include <ctime>
 #include <nlohmann/json.hpp>
 
 #include "common/http/http_fetch.hpp"
+#include "common/values/spelled_date.hpp"
 #include "core/text/text_file.hpp"
 #include "server/backup/stores/aws/s3_address.hpp"
 #include "server/backup/stores/aws/s3_errors.hpp"
@@ -41,13 +41,12 @@ Result<std::string> ask_for_keys(FetchRequest request, const std::atomic<bool>& 
 
 // `field` returns the response's value of this name.
 Result<AwsKeys> keys_in(const std::function<std::string(const char*)>& field, const char* session) {
-  std::tm time{};
-  if (::strptime(field("Expiration").c_str(), "%Y-%m-%dT%H:%M:%S", &time) == nullptr)
-    return fail(ErrorCode::io_error, "The response has no keys with an Expiration.");
+  const std::optional<std::int64_t> expires_us = unix_us_of(field("Expiration"));
+  if (!expires_us) return fail(ErrorCode::io_error, "The response has no keys with an Expiration.");
   return AwsKeys{.id = field("AccessKeyId"),
                  .secret = field("SecretAccessKey"),
                  .session = field(session),
-                 .expires_ms = static_cast<std::int64_t>(::timegm(&time)) * 1'000};
+                 .expires_ms = *expires_us / 1'000};
 }
 
 Result<AwsKeys> keys_in_json(const Result<std::string>& body) {
