@@ -8,6 +8,7 @@
 
 #include "config/setting_values.hpp"
 #include "core/util/ascii.hpp"
+#include "core/util/percent_encoding.hpp"
 
 namespace quorate {
 namespace {
@@ -49,18 +50,9 @@ class OtelEnvironment {
 
 // Returns nullopt for a wrong escape, and for a control character, which could end a header.
 std::optional<std::string> unescape_baggage(std::string_view text) {
-  std::string plain;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    auto byte = static_cast<unsigned char>(text[i]);
-    if (byte == '%') {
-      if (text.size() - i < 3) return std::nullopt;
-      const char* const digits = &text[i + 1];
-      if (std::from_chars(digits, digits + 2, byte, 16).ptr != digits + 2) return std::nullopt;
-      i += 2;
-    }
-    if (byte < ' ' || byte == 0x7F) return std::nullopt;
-    plain += static_cast<char>(byte);
-  }
+  const auto is_control = [](unsigned char byte) { return byte < ' ' || byte == 0x7F; };
+  std::optional<std::string> plain = url_decoded(text);
+  if (plain && std::ranges::any_of(*plain, is_control)) return std::nullopt;
   return plain;
 }
 

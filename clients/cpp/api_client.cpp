@@ -3,9 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <boost/algorithm/string/erase.hpp>
-#include <boost/url/encode.hpp>
 #include <boost/url/parse.hpp>
-#include <boost/url/rfc/unreserved_chars.hpp>
 #include <chrono>
 #include <fstream>
 #include <iostream>
@@ -93,10 +91,6 @@ void give_file(const std::string& name, NodeRequest& request) {
 }
 
 }  // namespace
-
-std::string url_encoded(std::string_view text) {
-  return boost::urls::encode(text, boost::urls::unreserved_chars);
-}
 
 Result<JsonTree> ApiClient::send(const std::string& method, const std::string& path,
                                  const JsonTree& body) {

@@ -11,6 +11,7 @@
 #include "clients/cpp/result_lines.hpp"
 #include "common/json/json_tree.hpp"
 #include "core/util/error.hpp"
+#include "core/util/percent_encoding.hpp"
 
 namespace quorate {
 
@@ -30,9 +31,6 @@ struct ClientOptions {
   // The login is root's for the one node in `url`, and no other is sent a request.
   bool is_of_root = false;
 };
-
-// Returns the text as a segment of a path, or as the value of a query parameter.
-std::string url_encoded(std::string_view text);
 
 // Sends one request at a time through a ClusterClient, and blocks. It waits for a cluster that is
 // away, and repeats a request if that is safe.

@@ -1,10 +1,10 @@
 #include "common/csv/csv_blob.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 #include "common/json/base64.hpp"
 #include "core/util/ascii.hpp"
+#include "core/util/hex.hpp"
 #include "core/util/quoting.hpp"
 
 namespace quorate {
@@ -16,16 +16,6 @@ bool is_hex_bytes(std::string_view text) {
   return text.size() % 2 == 0 && std::ranges::all_of(text, [](char c) {
            return is_digit(c) || (lower_char(c) >= 'a' && lower_char(c) <= 'f');
          });
-}
-
-std::string bytes_of_hex(std::string_view digits) {
-  std::string bytes;
-  for (std::size_t at = 0; at < digits.size(); at += 2) {
-    unsigned byte = 0;
-    std::from_chars(digits.data() + at, digits.data() + at + 2, byte, 16);
-    bytes += static_cast<char>(byte);
-  }
-  return bytes;
 }
 
 std::string blob_choices(const CsvOptions& options) {
@@ -43,10 +33,9 @@ bool is_blob_literal(std::string_view text) {
 std::optional<std::string> read_csv_blob(const CsvField& field, BlobForm form) {
   const std::string_view text = field.text;
   if (form == BlobForm::text) return std::nullopt;
-  if (!field.is_quoted && is_blob_literal(text))
-    return bytes_of_hex(text.substr(2, text.size() - 3));
+  if (!field.is_quoted && is_blob_literal(text)) return from_hex(text.substr(2, text.size() - 3));
   if (form == BlobForm::base64) return decode_base64(text);
-  if (form == BlobForm::hex && is_hex_bytes(text)) return bytes_of_hex(text);
+  if (form == BlobForm::hex) return from_hex(text);
   return std::nullopt;
 }
 

@@ -1,3 +1,5 @@
+// Every BLOB of a request or a response passes through here, so this uses OpenSSL. libsodium's
+// base64 runs in constant time, and takes five to six times as long.
 #include "common/json/base64.hpp"
 
 #include <openssl/evp.h>

@@ -9,13 +9,10 @@ namespace quorate {
 namespace {
 
 std::optional<std::string> take_hex_line(std::string_view& text) {
-  std::string bytes;
-  for (; !text.starts_with('\n'); text.remove_prefix(2)) {
-    const auto byte = whole_number<unsigned char>(text.substr(0, 2), 16);
-    if (text.size() < 2 || !byte) return std::nullopt;
-    bytes += static_cast<char>(*byte);
-  }
-  text.remove_prefix(1);
+  const std::size_t end = text.find('\n');
+  if (end == std::string_view::npos) return std::nullopt;
+  std::optional<std::string> bytes = from_hex(text.substr(0, end));
+  text.remove_prefix(end + 1);
   return bytes;
 }
 

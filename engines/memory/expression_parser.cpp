@@ -5,6 +5,7 @@
 #include <cstdlib>
 
 #include "core/util/ascii.hpp"
+#include "core/util/hex.hpp"
 
 namespace quorate {
 namespace {
@@ -100,17 +101,9 @@ Expression ExpressionParser::number(const std::string& sign) {
 }
 
 Expression ExpressionParser::blob() {
-  const std::string digits = cursor_.take().text;
-  Blob value;
-  for (std::size_t i = 0; i < digits.size(); i += 2) {
-    unsigned byte = 0;
-    const char* const start = digits.data() + i;
-    const char* const end = start + std::min<std::size_t>(2, digits.size() - i);
-    if (end - start != 2 || std::from_chars(start, end, byte, 16).ptr != end)
-      reject("malformed blob literal");
-    value.bytes += static_cast<char>(byte);
-  }
-  return {.literal = std::move(value)};
+  std::optional<std::string> bytes = from_hex(cursor_.take().text);
+  if (!bytes) reject("malformed blob literal");
+  return {.literal = Blob{std::move(*bytes)}};
 }
 
 }  // namespace quorate

@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "core/util/ascii.hpp"
+#include "core/util/hex.hpp"
 
 namespace quorate {
 
@@ -43,10 +44,8 @@ std::optional<char> first_unencoded(std::string_view target) {
 std::unexpected<Error> bad_target(std::string_view target) {
   std::string message = "The request target is not a valid URL path.";
   if (const std::optional<char> c = first_unencoded(target)) {
-    constexpr std::string_view kHexDigits = "0123456789ABCDEF";
     const auto byte = static_cast<unsigned char>(*c);
-    const std::string hex{kHexDigits[byte / kHexDigits.size()],
-                          kHexDigits[byte % kHexDigits.size()]};
+    const std::string hex = to_upper(to_hex({&*c, 1}));
     message +=
         byte > ' ' && byte <= '~' ? std::string(" The character ") + *c : " The byte 0x" + hex;
     message += " must be percent-encoded, as %" + hex + ".";

@@ -7,7 +7,7 @@
 #include <ranges>
 
 #include "common/json/base64.hpp"
-#include "core/util/ascii.hpp"
+#include "core/util/percent_encoding.hpp"
 #include "server/http/request_target.hpp"
 #include "server/rows/url_value.hpp"
 
@@ -49,15 +49,15 @@ bool append_part(std::string& out, const Value& value) {
     out += number_text(*integer);
   } else if (const auto* real = std::get_if<double>(&value)) {
     if (!std::isfinite(*real)) return false;
-    append_percent_encoded(out, number_text(*real));
+    out += url_encoded(number_text(*real));
   } else if (const auto* text = std::get_if<std::string>(&value)) {
     if (needs_prefix(*text)) out += kTextPrefix;
-    append_percent_encoded(out, *text);
+    out += url_encoded(*text);
   } else if (const auto* blob = std::get_if<Blob>(&value)) {
     std::string base64;
     append_base64(base64, blob->bytes);
     out += kBlobPrefix;
-    append_percent_encoded(out, base64);
+    out += url_encoded(base64);
   } else {
     return false;
   }
@@ -111,20 +111,6 @@ std::optional<std::string> format_row_id(const Row& key) {
     if (!append_part(id, key[i])) return std::nullopt;
   }
   return id;
-}
-
-void append_percent_encoded(std::string& out, std::string_view text) {
-  constexpr std::string_view kHex = "0123456789ABCDEF";
-  for (const char c : text) {
-    const bool plain = is_letter_or_digit(c) || c == '-' || c == '_' || c == '.' || c == '~';
-    if (plain) {
-      out += c;
-    } else {
-      out += '%';
-      out += kHex[static_cast<unsigned char>(c) >> 4];
-      out += kHex[static_cast<unsigned char>(c) & 15];
-    }
-  }
 }
 
 bool is_same_key(const Value& left, const Value& right) {

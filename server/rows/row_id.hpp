@@ -47,9 +47,6 @@ Result<RowKey> parse_row_key(std::string_view encoded, const TableDescription& t
 // such form.
 std::optional<std::string> format_row_id(const Row& key);
 
-// Percent-encodes everything except unreserved characters (RFC 3986 §2.3).
-void append_percent_encoded(std::string& out, std::string_view text);
-
 // Returns true if both values identify the same row. The integer 5, the real 5.0 and the text "5"
 // do, because typed columns convert between them.
 bool is_same_key(const Value& left, const Value& right);

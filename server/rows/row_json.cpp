@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <unordered_map>
 
+#include "core/util/percent_encoding.hpp"
 #include "server/json/json_document.hpp"
 #include "server/rows/row_content.hpp"
 #include "server/rows/row_cursor.hpp"
@@ -126,8 +127,7 @@ HttpResponse created_response(const std::string& path_prefix, const RowLayout& l
   HttpResponse response = row_response(201, layout, row, integers);
   if (layout.key.empty()) return response;
   if (const std::optional<std::string> id = format_row_id(pick(row, layout.key))) {
-    std::string path = path_prefix + "/v1/tables/";
-    append_percent_encoded(path, layout.table);
+    const std::string path = path_prefix + "/v1/tables/" + url_encoded(layout.table);
     response.headers.emplace_back("Location", path + "/rows/" + *id);
   }
   return response;

@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "core/sql/sql_lexer.hpp"
+#include "core/util/hex.hpp"
 #include "core/util/quoting.hpp"
 
 namespace quorate {
@@ -33,16 +34,9 @@ bool put_number(std::string_view text, ParameterRowsWriter& rows) {
 }
 
 bool put_hex_blob(std::string_view digits, ParameterRowsWriter& rows) {
-  constexpr int kHex = 16;
-  if (digits.size() % 2 != 0) return false;
-  std::string bytes(digits.size() / 2, '\0');
-  for (std::size_t i = 0; i < bytes.size(); ++i) {
-    const auto byte = literal_number<std::uint8_t>(digits.substr(2 * i, 2), kHex);
-    if (!byte) return false;
-    bytes[i] = static_cast<char>(*byte);
-  }
-  rows.put_blob(bytes);
-  return true;
+  const std::optional<std::string> bytes = from_hex(digits);
+  if (bytes) rows.put_blob(*bytes);
+  return bytes.has_value();
 }
 
 // Of unistr(), only what the sqlite3 shell writes: backslashes and control characters.

@@ -34,6 +34,7 @@ set(catalog
   ${PROJECT_SOURCE_DIR}/core/catalog/cluster_record.cpp
   ${PROJECT_SOURCE_DIR}/core/util/digest.cpp
   ${PROJECT_SOURCE_DIR}/core/util/error_reason.cpp
+  ${PROJECT_SOURCE_DIR}/core/util/hex.cpp
   ${PROJECT_SOURCE_DIR}/core/wire/batch_codec.cpp
   ${PROJECT_SOURCE_DIR}/core/wire/result_codec.cpp
 )
@@ -58,7 +59,7 @@ set(sanitizers address,undefined)
 add_library(fuzzed STATIC ${codec} ${catalog} ${frames} ${log})
 target_compile_options(fuzzed PUBLIC -fsanitize=fuzzer-no-link,${sanitizers} -fno-sanitize-recover=all)
 target_link_options(fuzzed PUBLIC -fsanitize=${sanitizers})
-target_link_libraries(fuzzed PUBLIC PkgConfig::XXHASH PkgConfig::ZSTD)
+target_link_libraries(fuzzed PUBLIC PkgConfig::SODIUM PkgConfig::XXHASH PkgConfig::ZSTD)
 compile_together(fuzzed ALONE ${frames})
 
 # Writes what the fuzzers start from: fuzz_seeds DIRECTORY makes a directory in it for each.

@@ -1,8 +1,6 @@
 #include "clients/cli/commands/account_commands.hpp"
 
 #include <CLI/CLI.hpp>
-#include <boost/url/encode.hpp>
-#include <boost/url/rfc/unreserved_chars.hpp>
 #include <cstdint>
 #include <cstdlib>
 #include <ctime>
@@ -79,7 +77,7 @@ void print_user(const JsonTree& user) {
 }
 
 std::string path_of(const std::string& collection, const std::string& name) {
-  return "/v1/" + collection + "/" + boost::urls::encode(name, boost::urls::unreserved_chars);
+  return "/v1/" + collection + "/" + url_encoded(name);
 }
 
 std::string path_of_grant(const AccountFlags& flags) {

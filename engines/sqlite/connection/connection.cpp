@@ -6,6 +6,7 @@
 #include <string>
 
 #include "core/storage/file.hpp"
+#include "core/util/percent_encoding.hpp"
 #include "engines/sqlite/connection/client_modules.hpp"
 #include "engines/sqlite/connection/client_schema.hpp"
 #include "engines/sqlite/connection/sqlite_setup.hpp"
@@ -76,16 +77,7 @@ SQLite::Database open_own_database(const std::filesystem::path& file, bool may_w
 }
 
 SQLite::Database open_without_log(const std::filesystem::path& file) {
-  std::string uri = "file:";
-  for (const char c : path_of(file)) {
-    if (c == '?' || c == '#' || c == '%') {
-      constexpr std::string_view kDigits = "0123456789abcdef";
-      uri.append({'%', kDigits[static_cast<unsigned char>(c) / 16],
-                  kDigits[static_cast<unsigned char>(c) % 16]});
-    } else {
-      uri += c;
-    }
-  }
+  const std::string uri = "file:" + url_encoded_path(path_of(file));
   // SQLite ignores the log of a file that it is told not to expect changes in.
   return {uri + "?immutable=1", SQLITE_OPEN_READONLY | SQLITE_OPEN_URI};
 }

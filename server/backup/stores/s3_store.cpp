@@ -1,13 +1,13 @@
 #include "server/backup/stores/s3_store.hpp"
 
 #include <algorithm>
-#include <boost/url/pct_string_view.hpp>
 #include <charconv>
 #include <set>
 
 #include "common/json/base64.hpp"
 #include "core/util/backoff.hpp"
 #include "core/util/hex.hpp"
+#include "core/util/percent_encoding.hpp"
 #include "core/util/random_number.hpp"
 #include "core/util/waiting.hpp"
 #include "server/backup/stores/aws/aws_signature.hpp"
@@ -57,7 +57,7 @@ Result<std::string> read_listing(const std::string& body, const std::string& pre
   for (std::string key : xml->all("Contents/Key")) {
     if (is_encoded) {
       std::ranges::replace(key, '+', ' ');
-      if (const auto encoded = boost::urls::make_pct_string_view(key)) key = encoded->decode();
+      key = url_decoded(key).value_or(key);
     }
     if (key.starts_with(prefix)) names.push_back(key.substr(prefix.size()));
   }
@@ -84,7 +84,7 @@ Result<std::unique_ptr<BackupStore>> S3Store::open(const std::string& place) {
 }
 
 std::string S3Store::url_of(const std::string& name) const {
-  return address_.url + "/" + aws_encoded_path(address_.prefix + name);
+  return address_.url + "/" + url_encoded_path(address_.prefix + name);
 }
 
 Result<void> S3Store::send(FetchRequest request, const TakeBody& take) {
@@ -186,10 +186,10 @@ Result<std::vector<std::string>> S3Store::list(const std::string& prefix) {
   };
   for (int page = 0; page < kMostPages; ++page) {
     const std::string query =
-        (token.empty() ? "" : "continuation-token=" + aws_encoded(token) + "&") +
+        (token.empty() ? "" : "continuation-token=" + url_encoded(token) + "&") +
         "encoding-type=url&list-type=2&max-keys=" + std::to_string(limits_.page_names) +
-        "&prefix=" + aws_encoded(address_.prefix + prefix) +
-        (start_after.empty() ? "" : "&start-after=" + aws_encoded(address_.prefix + start_after));
+        "&prefix=" + url_encoded(address_.prefix + prefix) +
+        (start_after.empty() ? "" : "&start-after=" + url_encoded(address_.prefix + start_after));
     if (auto done = send({.url = address_.url + "/?" + query, .max_bytes = kMostPageBytes}, take);
         !done)
       return fail(ErrorCode::io_error, done.error().message);

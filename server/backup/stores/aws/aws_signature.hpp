@@ -13,7 +13,7 @@ namespace quorate {
 
 struct S3Request {
   std::string_view method;
-  // Its path and its parameters are encoded as by aws_encoded(), and each parameter has a `=`.
+  // Its path and its parameters are encoded as by url_encoded(), and each parameter has a `=`.
   std::string_view url;
   // SHA-256, in hexadecimal digits.
   std::string_view body_hash;

@@ -1,9 +1,7 @@
 #include "server/backup/stores/aws/s3_address.hpp"
 
 #include <algorithm>
-#include <boost/url/encode.hpp>
 #include <boost/url/parse.hpp>
-#include <boost/url/rfc/unreserved_chars.hpp>
 
 #include "core/util/ascii.hpp"
 #include "server/cluster/file_access.hpp"
@@ -108,14 +106,6 @@ Result<S3Address> find_s3_address(const std::string& place, const AwsProfile& pr
   address.url = *is_in_host ? endpoint->insert(endpoint->find("://") + 3, address.bucket + ".")
                             : *endpoint + "/" + address.bucket;
   return address;
-}
-
-std::string aws_encoded(std::string_view text) {
-  return boost::urls::encode(text, boost::urls::unreserved_chars);
-}
-
-std::string aws_encoded_path(std::string_view path) {
-  return boost::urls::encode(path, boost::urls::unreserved_chars + '/');
 }
 
 }  // namespace quorate

@@ -25,9 +25,4 @@ Result<S3Address> find_s3_address(const std::string& place, const AwsProfile& pr
 // Amazon's own in the profile's region. Error: malformed_request.
 Result<std::string> find_aws_endpoint(const std::string& service, const AwsProfile& profile);
 
-// Percent-encodes all but the unreserved characters, as a signature requires.
-std::string aws_encoded(std::string_view text);
-// The same, but leaves slashes as they are.
-std::string aws_encoded_path(std::string_view path);
-
 }  // namespace quorate

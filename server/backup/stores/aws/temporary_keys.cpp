@@ -6,6 +6,7 @@
 #include "common/http/http_fetch.hpp"
 #include "common/values/spelled_date.hpp"
 #include "core/text/text_file.hpp"
+#include "core/util/percent_encoding.hpp"
 #include "server/backup/stores/aws/s3_address.hpp"
 #include "server/backup/stores/aws/s3_errors.hpp"
 #include "server/backup/stores/aws/xml_texts.hpp"
@@ -88,8 +89,8 @@ Result<AwsCredentials::Load> web_identity_keys(const AwsProfile& profile) {
   const FetchRequest start{
       .url = *endpoint + "/",
       .method = "POST",
-      .body = "Action=AssumeRoleWithWebIdentity&Version=2011-06-15&RoleArn=" + aws_encoded(role) +
-              "&RoleSessionName=" + aws_encoded(session.empty() ? "quorate" : session),
+      .body = "Action=AssumeRoleWithWebIdentity&Version=2011-06-15&RoleArn=" + url_encoded(role) +
+              "&RoleSessionName=" + url_encoded(session.empty() ? "quorate" : session),
       .authorities = profile.setting("AWS_CA_BUNDLE", "ca_bundle"),
       .uses_proxy = true};
   const std::string file =
@@ -98,7 +99,7 @@ Result<AwsCredentials::Load> web_identity_keys(const AwsProfile& profile) {
     const Result<std::string> token = read_role_token(file);
     if (!token) return fail(token);
     FetchRequest request = start;
-    request.body += "&WebIdentityToken=" + aws_encoded(*token);
+    request.body += "&WebIdentityToken=" + url_encoded(*token);
     const Result<std::string> body = ask_for_keys(request, is_cancelled);
     if (!body) return fail(body);
     const XmlTexts xml = XmlTexts::parse(*body).value_or(XmlTexts());
