@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "server/api/handler_tools.hpp"
+#include "server/api/mount_list.hpp"
 #include "server/json/request_fields.hpp"
 #include "server/mounts/mount_requests.hpp"
 
