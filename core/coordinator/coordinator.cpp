@@ -6,6 +6,7 @@
 #include "core/coordinator/coordinator_routing.hpp"
 #include "core/coordinator/stored_key.hpp"
 #include "core/coordinator/table_renames.hpp"
+#include "core/data/read_stamp.hpp"
 #include "core/data/transaction_limit.hpp"
 #include "core/node/witness_node.hpp"
 #include "core/util/error_reason.hpp"
@@ -16,8 +17,9 @@ namespace {
 // After this long without an answer from the leader, the status is shown as this process knows it.
 constexpr std::int64_t kStatusWaitUs = 1'000'000;
 
-std::string make_id(Executor& executor) {
-  return to_string(Digest{.high = executor.random(), .low = executor.random()});
+std::string make_id(Executor& executor, const Transaction& transaction) {
+  const Digest id{.high = executor.random(), .low = executor.random()};
+  return to_string(transaction.key ? with_read_stamp(id, transaction.rights) : id);
 }
 
 // Adapts a callback for an index to one for a CallResponse.
@@ -51,8 +53,8 @@ void MultiDbCoordinator::write(Transaction transaction, WriteOptions options,
 
 void MultiDbCoordinator::send_write(Transaction transaction, WriteOptions options,
                                     Callback<WriteReceipt> done) {
-  if (transaction.id.empty()) transaction.id = make_id(impl_->options.executor);
   transaction.rights = options.context.rights;
+  if (transaction.id.empty()) transaction.id = make_id(impl_->options.executor, transaction);
   transaction.login = options.context.login;
   transaction.user = options.context.user;
   if (transaction.key)

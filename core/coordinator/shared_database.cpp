@@ -7,6 +7,7 @@
 #include "core/coordinator/shared_database_impl.hpp"
 #include "core/coordinator/stored_key.hpp"
 #include "core/coordinator/table_renames.hpp"
+#include "core/data/read_stamp.hpp"
 #include "core/util/guaranteed_callback.hpp"
 
 namespace quorate {
@@ -76,8 +77,8 @@ void SharedDatabase::write(Transaction transaction, WriteOptions options,
 void SharedDatabase::send_write(Transaction transaction, WriteOptions options,
                                 Callback<WriteReceipt> done) {
   if (transaction.id.empty()) {
-    transaction.id =
-        to_string(Digest{.high = impl_->writers.random(), .low = impl_->writers.random()});
+    const Digest id{.high = impl_->writers.random(), .low = impl_->writers.random()};
+    transaction.id = to_string(transaction.key ? with_read_stamp(id, options.context.rights) : id);
   }
   const ConsistencyMode mode = stronger(transaction.mode.value_or(known_mode()), known_mode());
   if (!impl_->options.mode && mode == ConsistencyMode::dual_write) {

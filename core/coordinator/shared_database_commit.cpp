@@ -5,6 +5,7 @@
 
 #include "core/coordinator/shared_database_impl.hpp"
 #include "core/coordinator/stored_key.hpp"
+#include "core/data/read_stamp.hpp"
 #include "core/runtime/task_end.hpp"
 #include "core/util/error_reason.hpp"
 #include "core/wire/outcome_codec.hpp"
@@ -130,7 +131,11 @@ std::optional<Result<WriteReceipt>> SharedDatabase::Impl::outcome_under_key(
                 "The Idempotency-Key \"" + sent_key(key.key) + "\" was used for another request.");
   }
   kept->receipt.index = std::max<std::uint64_t>(index, session.get_version().index);
-  return acknowledge(session, std::move(kept->receipt), transaction.mode, pending.deadline);
+  Result<WriteReceipt> receipt =
+      acknowledge(session, std::move(kept->receipt), transaction.mode, pending.deadline);
+  const Result<void> may = receipt ? check_may_see(*receipt, transaction.rights) : Result<void>();
+  if (!may) return fail(may);
+  return receipt;
 }
 
 Result<KeyState> SharedDatabase::Impl::state_of_key(StorageEngine& session,

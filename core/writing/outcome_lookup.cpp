@@ -4,8 +4,17 @@
 #include <utility>
 
 #include "core/data/commit_key.hpp"
+#include "core/data/read_stamp.hpp"
 
 namespace quorate {
+namespace {
+
+Result<WriteReceipt> response_to_retry(WriteReceipt stored, const Transaction& retry) {
+  if (auto may = check_may_see(stored, retry.rights); !may) return fail(may);
+  return stored;
+}
+
+}  // namespace
 
 OutcomeLookup::OutcomeLookup(const NodeRuntime& node, const ClusterState& cluster,
                              EngineReplica& engine, const ReplicaProgress& progress,
@@ -61,7 +70,7 @@ std::optional<Result<WriteReceipt>> OutcomeLookup::outcome_of(const Submission& 
   if (transaction.key) {
     auto kept = outcome_under(*transaction.key);
     if (!kept) return fail(kept);
-    if (*kept) return std::move(**kept);
+    if (*kept) return response_to_retry(std::move(**kept), transaction);
     if (!transaction.forwarded || submission.since >= restored_at_) return std::nullopt;
     return fail(ErrorCode::node_unavailable,
                 "The database was restored while the transaction was under way. It may be in the "
@@ -99,7 +108,8 @@ Result<WriteReceipt> OutcomeLookup::refuse(const Transaction& transaction, Error
   // What is only tried has its key just to look it up.
   if (const auto& key = transaction.key;
       key && error.outcome == Outcome::not_applied && !is_only_tried(transaction)) {
-    if (auto kept = outcome_under(*key); kept && *kept) return std::move(**kept);
+    if (auto kept = outcome_under(*key); kept && *kept)
+      return response_to_retry(std::move(**kept), transaction);
     memory_.remember_key(node_.database(), key->key, progress_.applied.index, fail(error));
     // Otherwise, the client is told `unknown`.
     if (!is_retryable(error.code)) note_failure(transaction);

@@ -116,6 +116,37 @@ def test_stored_results_belong_to_the_account_and_not_to_its_name(server):
     assert all(token["user"] != ":removed" for token in must(server.get("/v1/tokens"))["tokens"])
 
 
+@pytest.mark.parametrize("database", ["main", "shop"])
+@pytest.mark.parametrize("before", [{"role": "write", "tables": {}}, {"role": "write", "tables": {"other": "none"}}])
+def test_stored_rows_need_the_permission_to_read(server, database, before):
+    def send_as(permissions, key, sql):
+        must(server.put(f"/v1/users/{name}", permissions | {"databases": {"shop": permissions}}))
+        path, body = f"/db/{database}/v1/transactions", {"statements": [{"sql": sql}]}
+        return (server.post(path, body, headers=who | {"Idempotency-Key": key}),
+                server.get(f"{path}/{key}", headers=who))
+
+    name, insert = f"u{uuid.uuid4().hex}", "INSERT INTO t (v) VALUES ('private')"
+    who = user(server, name, role="none")
+    first = must(send_as(before, "rows", f"{insert} RETURNING v")[0])
+    must(send_as(before, "plain", insert)[0])
+    denied = before | {"tables": before["tables"] | {"t": "none"}}
+    for response in send_as(denied, "rows", f"{insert} RETURNING v"):
+        assert "private" not in response.text
+        assert (response.status_code, response.json()["outcome"]) == (403, "applied")
+    assert all(response.ok for response in send_as(denied, "plain", insert))
+    for permissions in (before, before | {"role": "read"}, {"role": "read", "tables": {}}):
+        for response in send_as(permissions, "rows", f"{insert} RETURNING v"):
+            assert must(response)["results"] == first["results"]
+
+
+def test_a_rollback_can_be_repeated_after_a_change_of_permissions(server):
+    who, path = user(server, "rolf", role="write"), "/v1/transactions/interactive"
+    begun = must(server.post(path, {"statements": [{"sql": "INSERT INTO t (v) VALUES ('undone')"}]}, headers=who))
+    must(server.post(path, {"state": begun["state"], "rollback": True}, headers=who))
+    must(server.put("/v1/users/rolf", {"tables": {"other": "none"}}))
+    must(server.post(path, {"state": begun["state"], "rollback": True}, headers=who))
+
+
 def test_the_audit_log_has_only_the_host_of_a_webhook(server):
     server.must_write("CREATE TABLE hooked (id INTEGER PRIMARY KEY)")
     must(server.put("/v1/history", {"tables": ["hooked"]}))

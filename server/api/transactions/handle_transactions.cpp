@@ -1,4 +1,5 @@
 // POST /v1/transactions, GET /v1/transactions/{key}, GET /v1/stream
+#include "core/data/read_stamp.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/idempotency_header.hpp"
 #include "server/api/served_database.hpp"
@@ -118,6 +119,9 @@ HandlerResult get_transaction(const ServedDatabase& served, const HttpRequest& r
     co_return fail(ErrorCode::not_found,
                    "No transaction is known under the Idempotency-Key \"" + key +
                        "\": none was committed, or its outcome is not kept any more.");
+  }
+  if (const std::optional<WriteReceipt>& receipt = state->receipt) {
+    if (auto may = check_may_see(*receipt, request.context.rights); !may) co_return fail(may);
   }
   HttpResponse response;
   append_key_state(response.body, key, *state, *integers);

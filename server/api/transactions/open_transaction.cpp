@@ -335,7 +335,8 @@ awaitable<Result<void>> OpenTransaction::roll_back() {
       co_await write_transaction(access_.database, std::move(nothing), options());
   if (!taken && taken.error().code == ErrorCode::idempotency_key_reused)
     co_return fail(already_committed());
-  if (!taken) co_return fail(taken);
+  // What is applied under the key is an earlier rollback.
+  if (!taken && taken.error().outcome != Outcome::applied) co_return fail(taken);
   lock_.forget();
   transactions_.active.end(active_id());
   log_.forget();
