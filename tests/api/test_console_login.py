@@ -104,3 +104,32 @@ def test_a_user_of_several_databases_chooses_and_a_volumes_admin_gets_the_applic
     page.press("wiki")
     page.wait_text("notes.txt", "web1")
     assert "inodes" not in page.text() and page.evaluate("find('Move') ?? find('Restore') ?? null") is None
+
+
+def test_each_token_has_its_own_saved_queries(guarded, open_page):  # noqa: F811
+    def saved_queries_of(token):
+        page.fill("Token", token)
+        page.press("Log in")
+        page.wait("find('Log out')")
+        page.evaluate("location.hash = '#/sql'")
+        page.type_sql("SELECT 'private'")
+        return page.evaluate("[...document.querySelectorAll('.saved [title]')].map((each) => each.innerText)")
+
+    def log_out():
+        page.evaluate("globalThis.isOld = true")
+        page.press("Log out")
+        page.wait("!globalThis.isOld && find('Log in')")
+
+    assert guarded.put("/v1/users/other", {"role": "read"}).ok
+    own, other = (guarded.post("/v1/tokens", {"user": name}).json()["token"] for name in (ADMIN[0], "other"))
+    page = open_page(guarded)
+    assert saved_queries_of(own) == []
+    page.press("Save")
+    page.fill("Name", "Mine")
+    page.press("Save")
+    page.wait("document.querySelector('.saved')")
+    log_out()
+    assert own[-12:] not in page.evaluate("JSON.stringify(localStorage)")
+    assert saved_queries_of(other) == []
+    log_out()
+    assert saved_queries_of(own) == ["Mine"]
