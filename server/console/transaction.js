@@ -52,7 +52,7 @@ function TransactionContent({ entry }) {
   const { changes, total, definitions } = /** @type {Content} */ (value);
   return html`
     <${Changes} changes=${changes} total=${total} />
-    ${definitions.map(({ table, sql }) => sql === null ? html`<p>It dropped the table ${table}.</p>` : html`
+    ${definitions.map(({ table, sql }) => sql === null ? html`<p>It dropped or renamed the table ${table}, or ended its history.</p>` : html`
       <h3>The new definition of ${table}</h3>
       <pre>${sql}</pre>`)}`;
 }

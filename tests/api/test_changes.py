@@ -231,3 +231,18 @@ def test_a_feed_ends_when_its_filtered_column_is_dropped(server, table):
         assert '"value"' in error["detail"]
         assert list(events) == []
         assert events.is_complete
+
+
+def test_a_feed_of_all_tables_tells_when_the_history_of_one_ends(make_server):
+    server = make_server()
+    server.must_write("CREATE TABLE kept (id INTEGER PRIMARY KEY)", "CREATE TABLE ended (id INTEGER PRIMARY KEY)")
+    keep_history(server)
+    start = now(server)
+    with caught_up(server) as events, caught_up(server, tables="ended") as named:
+        keep_history(server, all_tables=False, tables=["kept"])
+        server.must_write("INSERT INTO ended VALUES (1)", "INSERT INTO kept VALUES (2)")
+        told = page(server, after=start)["events"]
+        assert [(each["type"], each.get("table"), each.get("sql")) for each in told] == [
+            ("definition", "ended", None), ("transaction", None, None)]
+        assert [next(events), next(events)] == told
+        assert next(named)["code"] == "history_off"

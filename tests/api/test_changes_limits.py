@@ -129,6 +129,7 @@ def test_a_table_needs_a_history_for_all_of_the_feed(make_server):
         keep_history(server, tables=["other"])
         assert named.take()["code"] == "history_off"
         server.must_write("INSERT INTO item VALUES (1, 1)", "INSERT INTO other VALUES (1)")
-        joined = everything.take()
+        left, joined = everything.take(), everything.take()
+        assert (left["type"], left["table"], left["sql"]) == ("definition", "item", None)
         assert (joined["type"], joined["table"]) == ("definition", "other")
         assert [change["table"] for change in everything.take()["changes"]] == ["other"]

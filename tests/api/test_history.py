@@ -83,8 +83,9 @@ def test_a_feed_of_all_tables_is_told_when_one_joins_it_again(make_server):
     ok(server.put("/v1/history", {"tables": ["b"]}))
     server.must_write("INSERT INTO a VALUES (1)")
     ok(server.put("/v1/history", {"tables": ["a", "b"]}))
-    (event,) = ok(server.get(f"/v1/changes?after={start}"))["events"]
-    assert (event["type"], event["table"], event["sql"]) == ("definition", "a", "CREATE TABLE a (v)")
+    events = ok(server.get(f"/v1/changes?after={start}"))["events"]
+    assert [(each["type"], each["table"], each["sql"]) for each in events] == [
+        ("definition", "a", None), ("definition", "a", "CREATE TABLE a (v)")]
 
 
 def test_sql_cannot_pass_for_a_command(server):

@@ -37,14 +37,14 @@ Result<std::string> name_for_history(const TablesByName& tables, const std::stri
                   "keeps for itself have no history.");
 }
 
-// Those who follow all tables have missed the changes of these so far. A definition tells them to
-// read a table again.
-void announce_new_tables(const HistorySettings& wanted, const CommandContext& context) {
+// Those who follow all tables have missed the changes of a table that joins, and will miss those of
+// one that leaves. A definition tells them; without SQL, it says that the table's changes end.
+void announce_tables(const HistorySettings& wanted, const CommandContext& context) {
   RecordedTables tables;
   tables.refresh(context.connection.database(), context.batch.settings());
   for (const std::string& name : tables.refresh(context.connection.database(), wanted)) {
-    if (const RecordedTable* const table = tables.find(name))
-      context.batch.add_definition(name, table->sql);
+    const RecordedTable* const table = tables.find(name);
+    context.batch.add_definition(name, table == nullptr ? std::string_view() : table->sql);
   }
 }
 
@@ -64,7 +64,7 @@ Result<StatementResult> handle_command(const SettingsCommand& command,
     if (!spelled && !is_listed) return fail(spelled);
     wanted.tables[spelled.value_or(name)] = since;
   }
-  if (context.batch.settings().is_on()) announce_new_tables(wanted, context);
+  if (context.batch.settings().is_on() && wanted.is_on()) announce_tables(wanted, context);
   context.batch.set_settings(std::move(wanted));
   return StatementResult{};
 }
