@@ -5,9 +5,16 @@ import shutil
 import time
 from typing import Any
 
+import pytest
 from backups import EVERY, run, wait_for_backup
 from conftest import assert_problem
 from feeds import keep_history, page
+from shape_client import Shape, events_of
+from test_databases import Tenant
+from test_webhooks import FLAGS, Hooks
+from webhook_receiver import Receiver
+
+from tests.harness.waiting import eventually
 
 
 def test_it_refuses_the_positions_of_the_former_cluster(make_server: Any, tmp_path: pathlib.Path) -> None:
@@ -81,3 +88,76 @@ def test_files_that_are_put_back_refuse_the_positions_of_lost_writes(make_server
     for name, position in idle + lost:
         assert "put back" in assert_problem(changes(name, after=position), 410, "history_gone")["detail"]
     assert [len(changes(name, after=kept[name]).json()["events"]) for name in names] == [8, 8]
+
+
+def copy_files(server: Any, copy: pathlib.Path) -> None:
+    assert server.stop() == 0
+    shutil.copytree(server.folder, copy)
+    server.start()
+
+
+def put_back_files(server: Any, copy: pathlib.Path) -> None:
+    assert server.stop() == 0
+    shutil.rmtree(server.folder)
+    copy.rename(server.folder)
+    server.start()
+
+
+@pytest.mark.parametrize("name", ["main", "shop"])
+def test_the_shapes_of_lost_writes_are_refetched(make_server: Any, tmp_path: pathlib.Path, name: str) -> None:
+    server = make_server()
+    assert server.put("/v1/databases/shop", {}).ok
+    database = Tenant(server, name)
+    assert database.write("CREATE TABLE t (id INTEGER PRIMARY KEY)").ok
+    assert server.put(f"/db/{name}/v1/history", {"all_tables": True}).ok
+    kept, ahead = Shape(database, "t").synced(), Shape(database, "t").synced()
+    copy_files(server, tmp_path / "copy")
+    database.url = server.url + database.prefix
+    assert database.write("INSERT INTO t VALUES (-1)").ok
+    lost = [ahead.synced(), Shape(database, "t").synced()]
+    put_back_files(server, tmp_path / "copy")
+    database.url = server.url + database.prefix
+    for key in range(8):
+        assert database.write(f"INSERT INTO t VALUES ({key})").ok
+    for shape in lost:
+        shape.refetch()
+    assert [shape.synced().ids() for shape in (kept, *lost)] == [list(range(8))] * 3
+
+
+def test_a_stream_of_a_shape_ends_so_that_its_handle_follows(make_server: Any, tmp_path: pathlib.Path) -> None:
+    server = make_server()
+    server.must_write("CREATE TABLE t (id INTEGER PRIMARY KEY)")
+    keep_history(server)
+    shape = Shape(server, "t").synced()
+    copy_files(server, tmp_path / "copy")
+    with shape.listen() as response:
+        server.must_write("INSERT INTO t VALUES (-1)")
+        deadline = time.monotonic() + 40
+        for message in events_of(response):
+            assert time.monotonic() < deadline
+            if "control" in message["headers"]:
+                shape.position["offset"] = message["headers"]["global_last_seen_lsn"] + "_0"
+    with shape.listen() as response:
+        shape.position["handle"] = response.headers["electric-handle"]
+    put_back_files(server, tmp_path / "copy")
+    for key in range(8):
+        server.must_write(f"INSERT INTO t VALUES ({key})")
+    shape.refetch()
+
+
+def test_a_webhook_does_not_reuse_the_ids_of_lost_writes(make_server: Any, tmp_path: pathlib.Path) -> None:
+    def insert(keys: range) -> None:
+        for key in keys:
+            hooks.insert(table, key)
+        eventually(lambda: any(f'"key":{{"id":{keys[-1]}}}'.encode() in each.body for each in receiver.messages))
+
+    with Receiver() as receiver:
+        server = make_server(*FLAGS)
+        hooks = Hooks(server)
+        table = hooks.table()
+        hooks.put("all", receiver.url)
+        copy_files(server, tmp_path / "copy")
+        insert(range(8))
+        put_back_files(server, tmp_path / "copy")
+        insert(range(8, 16))
+        assert len(receiver.accepted) == 16

@@ -9,6 +9,7 @@
 #include "server/history/database_marks.hpp"
 #include "server/history/feeds/current_rows.hpp"
 #include "server/history/feeds/feed_services.hpp"
+#include "server/history/position_stamp.hpp"
 #include "server/history/shapes/shape_follower.hpp"
 #include "server/history/shapes/shape_handlers.hpp"
 
@@ -67,6 +68,32 @@ HttpResponse must_refetch(const ShapeCall& call, std::string_view digest) {
           .body = R"([{"headers":{"control":"must-refetch"}}])"};
 }
 
+// Returns the handle that goes with an offset. `handle` has been checked, if it has a stamp.
+RowAnswer<std::string> stamp_handle(const DatabaseAccess& access, std::string handle,
+                                    HistoryPlace offset) {
+  const std::uint64_t index = seen_index(offset);
+  if (const auto former = stamp_of(handle); former && former->index == index) co_return handle;
+  Result<std::string> mark = feed_mark(access);
+  if (mark) mark = co_await read_stamped_mark(access, *mark, index);
+  if (!mark) co_return fail(mark);
+  co_return with_stamp(handle, {.index = index, .mark = std::move(*mark)});
+}
+
+// Whether the client has followed transactions that were lost when the files were put back.
+RowAnswer<bool> is_of_lost_writes(const ShapeCall& call) {
+  const std::optional<HandleStamp> stamp = stamp_of(call.request.handle);
+  if (!stamp) co_return false;
+  const ReadOptions options{.consistency = ReadConsistency::local,
+                            .min_index = call.options.min_index,
+                            .deadline = call.options.deadline};
+  const Result<HistoryPage> head = co_await read_history(call.feeds.access, {}, options);
+  if (!head) co_return fail(head);
+  const Result<bool> is_own =
+      co_await is_own_mark(call.feeds.access, *head, stamp->mark, stamp->index);
+  if (!is_own) co_return is_own;
+  co_return !*is_own;
+}
+
 // The client needs one that differs from its last.
 std::string next_cursor(const ShapeRequest& request) {
   const std::string now = std::to_string(unix_ms());
@@ -92,9 +119,13 @@ HttpResponse messages_response(const ShapeRequest& request, const Shape& shape, 
   return response;
 }
 
-HttpResponse first_response(const ShapeRequest& request, const Shape& shape, std::uint64_t index) {
-  return messages_response(request, shape, make_handle(shape.digest, index, request.expired_handle),
-                           HistoryPlace::after(index), true);
+RowAnswer<HttpResponse> first_response(const ShapeCall& call, const Shape& shape,
+                                       std::uint64_t index) {
+  const HistoryPlace offset = HistoryPlace::after(index);
+  const std::string plain = make_handle(shape.digest, index, call.request.expired_handle);
+  Result<std::string> handle = co_await stamp_handle(call.feeds.access, plain, offset);
+  if (!handle) co_return fail(handle);
+  co_return messages_response(call.request, shape, std::move(*handle), offset, true);
 }
 
 HandlerResult initial_rows(ShapeCall call, Shape shape) {
@@ -102,13 +133,14 @@ HandlerResult initial_rows(ShapeCall call, Shape shape) {
   Result<std::unique_ptr<CurrentRows>> rows = co_await CurrentRows::open(
       call.feeds, call.http, call.options, std::move(tables), shape_query(shape));
   if (!rows) co_return fail(rows);
-  HttpResponse response = first_response(call.request, shape, (*rows)->index());
+  Result<HttpResponse> response = co_await first_response(call, shape, (*rows)->index());
+  if (!response) co_return response;
   auto body = std::make_unique<InitialRowsBody>(call, std::move(shape), std::move(*rows));
   const Result<bool> is_done = co_await body->read();
   if (!is_done) co_return fail(is_done);
   if (!*is_done && !call.http.http_1_1)
     co_return needs_http_1_1(call.http, "A large shape needs HTTP/1.1.");
-  CountedBody::attach(std::move(body), *is_done, response);
+  CountedBody::attach(std::move(body), *is_done, *response);
   co_return response;
 }
 
@@ -118,7 +150,10 @@ HandlerResult changes_response(ShapeCall call, Shape shape,
   OrProblem<FollowerStep> step = co_await follower->poll();
   if (!step) co_return std::move(step.error());
   if (*step == FollowerStep::stopped) co_return must_refetch(call, follower->shape().digest);
-  HttpResponse response = messages_response(call.request, follower->shape(), call.request.handle,
+  Result<std::string> handle =
+      co_await stamp_handle(call.feeds.access, call.request.handle, follower->offset());
+  if (!handle) co_return fail(handle);
+  HttpResponse response = messages_response(call.request, follower->shape(), std::move(*handle),
                                             follower->offset(), *step == FollowerStep::caught_up);
   CountedBody::attach(std::move(follower), true, response);
   co_return response;
@@ -134,9 +169,12 @@ HandlerResult events_response(ShapeCall call, Shape shape,
   OrProblem<FollowerStep> step = co_await scout.look_ahead(call.options.deadline);
   if (!step) co_return std::move(step.error());
   if (*step == FollowerStep::stopped) co_return must_refetch(call, shape.digest);
+  Result<std::string> handle =
+      co_await stamp_handle(call.feeds.access, call.request.handle, offset);
+  if (!handle) co_return fail(handle);
   auto follower = std::make_unique<ShapeFollower>(call, std::move(shape), std::move(subscription));
   HttpResponse response = event_stream_response(std::move(follower), offset.index - 1);
-  add_shape_headers(response, call.request, scout.shape(), call.request.handle, offset);
+  add_shape_headers(response, call.request, scout.shape(), std::move(*handle), offset);
   co_return response;
 }
 
@@ -153,11 +191,12 @@ HandlerResult begin_shape(ShapeCall call, Shape shape) {
     co_return fail(ErrorCode::malformed_request, gap->detail);
   call.options.min_index = head->through;
   if (call.request.wants_initial_rows) co_return co_await initial_rows(call, std::move(shape));
-  HttpResponse response = first_response(call.request, shape, head->through);
+  Result<HttpResponse> response = co_await first_response(call, shape, head->through);
+  if (!response) co_return response;
   ShapeMessages messages(shape, false);
-  messages.open(response.body);
-  messages.up_to_date(response.body, head->through);
-  messages.close(response.body);
+  messages.open(response->body);
+  messages.up_to_date(response->body, head->through);
+  messages.close(response->body);
   co_return response;
 }
 
@@ -223,6 +262,9 @@ HandlerResult get_shape(const ServedDatabase& served, const HttpRequest& request
                         asked->handle != asked->expired_handle &&
                         seen_index(*asked->offset) <= call.options.min_index;
   if (!is_valid) co_return must_refetch(call, shape->digest);
+  const Result<bool> is_lost = co_await is_of_lost_writes(call);
+  if (!is_lost) co_return fail(is_lost);
+  if (*is_lost) co_return must_refetch(call, shape->digest);
   co_return co_await continue_shape(call, std::move(*shape));
 }
 

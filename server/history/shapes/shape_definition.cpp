@@ -9,12 +9,15 @@
 #include "common/json/json_writer.hpp"
 #include "core/util/digest.hpp"
 #include "core/util/quoting.hpp"
+#include "core/util/whole_number.hpp"
 #include "server/history/shapes/where_parser.hpp"
 
 namespace quorate {
 namespace {
 
 constexpr std::size_t kHandleDigits = 16;
+// Precedes the index and the mark of a handle's stamp. Neither letter is in the rest of a handle.
+constexpr std::string_view kHandleStampPrefix = "-st";
 
 // The row id takes the place of a missing primary key.
 std::vector<std::size_t> key_places(const HistoryTable& table) {
@@ -117,6 +120,21 @@ std::string make_handle(std::string_view digest, std::uint64_t index, std::strin
   const std::string handle = std::string(digest) + '-' + std::to_string(index);
   const bool is_taken = expired == handle || expired.starts_with(handle + '-');
   return is_taken ? handle + '-' + to_string(digest_of(expired)).substr(0, kHandleDigits) : handle;
+}
+
+std::string with_stamp(std::string_view handle, const HandleStamp& stamp) {
+  return std::string(handle.substr(0, handle.find(kHandleStampPrefix)))
+      .append(kHandleStampPrefix)
+      .append(std::to_string(stamp.index) + '-' + stamp.mark.substr(1));
+}
+
+std::optional<HandleStamp> stamp_of(std::string_view handle) {
+  const std::size_t begin = handle.find(kHandleStampPrefix);
+  if (begin == std::string_view::npos) return std::nullopt;
+  handle.remove_prefix(begin + kHandleStampPrefix.size());
+  const std::size_t dash = handle.find('-');
+  return HandleStamp{.index = whole_number<std::uint64_t>(handle.substr(0, dash)).value_or(0),
+                     .mark = '_' + std::string(handle.substr(dash + 1))};
 }
 
 bool is_handle_of(const Shape& shape, std::string_view handle) {

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -45,5 +46,17 @@ Result<void> check_exact(const Shape& shape, const RowImage& row);
 // later index, so none comes back. It is never `expired`, which the client would refuse.
 std::string make_handle(std::string_view digest, std::uint64_t index, std::string_view expired);
 bool is_handle_of(const Shape& shape, std::string_view handle);
+
+// An offset has no room for a stamp (server/history/position_stamp.hpp). So the handle of each
+// response ends with that of its offset, and clients send the latest handle.
+struct HandleStamp {
+  std::uint64_t index = 0;
+  // See stamped_mark().
+  std::string mark;
+};
+
+// Replaces the stamp that the handle may have.
+std::string with_stamp(std::string_view handle, const HandleStamp& stamp);
+std::optional<HandleStamp> stamp_of(std::string_view handle);
 
 }  // namespace quorate

@@ -13,6 +13,8 @@ using ShapeStep = boost::asio::awaitable<OrProblem<ShapeFollower::Step>>;
 
 // A response ends with the block that reaches this size.
 constexpr std::size_t kShapeResponseBytes = 4UL * 1024 * 1024;
+// Only a new response can give the client a handle that is stamped for its latest offset.
+constexpr std::chrono::seconds kUnstampedTime{20};
 
 // How long a live request stays silent at most. Electric's client gives up after 45 s.
 std::chrono::milliseconds shape_silence(const HistoryOptions& options) {
@@ -84,7 +86,9 @@ ShapeStep ShapeFollower::poll() {
 // Changes as Server-Sent Events. Electric's client takes them at each `up-to-date`, and knows no
 // event for errors. So on any problem the stream just ends, and the next request gets the status.
 boost::asio::awaitable<BodyStream::Progress> ShapeFollower::produce() {
-  const OrProblem<Step> step = co_await read(confirm_at_);
+  if (end_at_ && std::chrono::steady_clock::now() >= *end_at_ && messages_.count() == confirmed_)
+    co_return Progress::end;
+  const OrProblem<Step> step = co_await read(std::min(confirm_at_, end_at_.value_or(confirm_at_)));
   const OrProblem<void> permitted = co_await cursor_.check_rights();
   if (!step || step == Step::stopped || !permitted) {
     text() = {};
@@ -94,6 +98,7 @@ boost::asio::awaitable<BodyStream::Progress> ShapeFollower::produce() {
   if (cursor_.is_between_entries() && (messages_.count() != confirmed_ || is_due)) {
     messages_.up_to_date(text().own, offset().index - 1);
     confirmed_ = messages_.count();
+    if (!end_at_ && offset() != first_offset_) end_at_ = deadline_after(kUnstampedTime);
     confirm_at_ = deadline_after(shape_silence(feeds().options));
   }
   co_return Progress::more;

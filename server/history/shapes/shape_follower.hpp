@@ -57,6 +57,9 @@ class ShapeFollower final : public CountedBody, private ChangeSink {
   // Of a stream: the number of messages up to the last `up-to-date`, and when the next one is due.
   std::size_t confirmed_ = 0;
   Deadline confirm_at_ = {};
+  // The offset that the stream has begun at, and when it ends because it has left that.
+  const HistoryPlace first_offset_ = offset();
+  std::optional<Deadline> end_at_;
 };
 
 }  // namespace quorate

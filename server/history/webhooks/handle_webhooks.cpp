@@ -28,11 +28,9 @@ boost::asio::awaitable<Result<HistoryPage>> read_webhook_notes(const DatabaseAcc
   co_return co_await read_notes(access, request, deadline_after(access.limits.default_timeout));
 }
 
-boost::asio::awaitable<Result<WriteReceipt>> write_definition(const DatabaseAccess& access,
-                                                              WebhookControl& webhooks,
-                                                              const HttpRequest& request,
-                                                              std::string name,
-                                                              std::optional<std::string> note) {
+boost::asio::awaitable<Result<WriteReceipt>> write_definition(
+    const DatabaseAccess& access, WebhookControl& webhooks, const HttpRequest& request,
+    std::string name, std::optional<std::string> note, bool is_first = false) {
   const WriteOptions options{.deadline = deadline_after(access.limits.default_timeout),
                              .context = request.context};
   if (note) {
@@ -41,6 +39,9 @@ boost::asio::awaitable<Result<WriteReceipt>> write_definition(const DatabaseAcce
   }
   Transaction command =
       command_transaction(NoteCommand{.key = definition_key(name), .value = std::move(note)});
+  if (is_first)
+    command.statements.push_back(
+        command_statement(NoteCommand{.key = kPlainIdsNote, .value = "0"}));
   Result<WriteReceipt> receipt =
       co_await write_transaction(access.database, std::move(command), options);
   webhooks.wake();
@@ -180,7 +181,8 @@ HandlerResult put_webhook(const ServedDatabase& served, const HttpRequest& reque
   if (const auto gap = find_gap_after_change(*page, before, webhook, position))
     co_return gap_response(*gap, request.context.id);
   const Result<WriteReceipt> receipt =
-      co_await write_definition(served.access, *served.webhooks, request, name, to_note(webhook));
+      co_await write_definition(served.access, *served.webhooks, request, name, to_note(webhook),
+                                webhooks_in(page->notes).empty());
   if (!receipt) co_return fail(receipt);
   JsonTree body =
       webhook_json(webhook, {.progress = {.position = position}}, receipt->index, *mark);

@@ -13,7 +13,6 @@
 #include "core/util/version.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/history/feeds/change_hub.hpp"
-#include "server/history/position_stamp.hpp"
 #include "server/history/webhooks/webhook_signature.hpp"
 #include "server/http/async_waiting.hpp"
 
@@ -161,7 +160,7 @@ awaitable<void> WebhookDelivery::follow(std::uint64_t known_index) {
 // changed or deleted goes to its former URL.
 bool WebhookDelivery::accepts(const HistoryPage& page) {
   keep_bytes_ = page.settings.keep_bytes;
-  stamp_positions(page.notes.contains(kStampsNote));
+  follow_stamp_notes(page.notes);
   const std::optional<Webhook> current = find_webhook(page.notes, webhook_.name);
   if (!current || current->revision != webhook_.revision) return false;
   const auto gap = find_webhook_gap(page, webhook_, state().progress.position);

@@ -5,6 +5,7 @@
 #include "core/history/history_time.hpp"
 #include "core/util/digest.hpp"
 #include "core/util/unix_time.hpp"
+#include "core/util/whole_number.hpp"
 #include "server/history/change_json.hpp"
 #include "server/history/position_stamp.hpp"
 
@@ -32,6 +33,12 @@ std::string name_of_cut(const Webhook& webhook) {
 WebhookMessages::WebhookMessages(Webhook webhook, std::string mark, std::string_view database)
     : ChangeSink(webhook.integers), webhook_(std::move(webhook)), mark_(std::move(mark)) {
   if (!database.empty()) append_json_string(database_member_ += R"(,"database":)", database);
+}
+
+void WebhookMessages::follow_stamp_notes(const HistoryNotes& notes) {
+  stamps_ = notes.contains(kStampsNote);
+  if (const auto note = notes.find(kPlainIdsNote); note != notes.end())
+    plain_ids_through_ = whole_number<std::uint64_t>(note->second).value_or(0);
 }
 
 void WebhookMessages::make_last_message() {
@@ -64,6 +71,9 @@ void WebhookMessages::begin(const DecidedEvent& event) {
   transaction_name_ =
       std::to_string(event.block.place.index) + '-' + std::to_string(event.transaction.ordinal + 1);
   message_.time_us = event.block.time_us;
+  const std::string stamped = stamped_mark(mark_, event.block);
+  position_mark_ = stamps_ ? stamped : mark_;
+  id_mark_ = event.block.place.index > plain_ids_through_ ? stamped : mark_;
 }
 
 bool WebhookMessages::take_change(const DecidedEvent& transaction, const OutgoingText& change) {
@@ -79,7 +89,6 @@ bool WebhookMessages::take_change(const DecidedEvent& transaction, const Outgoin
 
 void WebhookMessages::take_event(const DecidedEvent& event, FeedPosition position) {
   begin(event);
-  position_mark_ = stamps_ ? stamped_mark(mark_, event.block) : mark_;
   complete(event.type, position);
 }
 
@@ -104,7 +113,7 @@ void WebhookMessages::complete(std::string_view type, std::optional<FeedPosition
   if (position)
     append_json_string(body += R"(,"position":)", to_string(*position) + position_mark_);
   body += "}}";
-  message_.id = "msg_" + webhook_.id + '_' + name + mark_;
+  message_.id = "msg_" + webhook_.id + '_' + name + id_mark_;
   message_.position = position;
 }
 

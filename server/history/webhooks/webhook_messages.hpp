@@ -25,8 +25,8 @@ class WebhookMessages : public ChangeSink {
   // empty.
   WebhookMessages(Webhook webhook, std::string mark, std::string_view database);
 
-  // Whether positions get a stamp from now on (server/history/position_stamp.hpp). Ids never do.
-  void stamp_positions(bool stamps) { stamps_ = stamps; }
+  // Learns which positions and ids get a stamp: see kStampsNote and kPlainIdsNote.
+  void follow_stamp_notes(const HistoryNotes& notes);
 
   // Replaces the message with the one that tells that the database has been deleted.
   void make_last_message();
@@ -48,8 +48,10 @@ class WebhookMessages : public ChangeSink {
 
   const std::string mark_;
   bool stamps_ = false;
+  std::uint64_t plain_ids_through_ = 0;
   // Of the latest event.
   std::string position_mark_;
+  std::string id_mark_;
   // The JSON member that names the database, or nothing.
   std::string database_member_;
   // Of the message's event: its members, and its index and number within the entry.

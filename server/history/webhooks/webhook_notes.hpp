@@ -19,6 +19,11 @@ namespace quorate {
 
 using HistoryNotes = std::map<std::string, std::string>;
 
+// Has an index. The ids of messages about later entries are stamped like positions
+// (server/history/position_stamp.hpp). Receivers may know the others by their plain ids. Nothing is
+// delivered without this note.
+inline constexpr const char* kPlainIdsNote = "plain message ids through";
+
 struct Webhook {
   std::string name;
   // Random, and part of each message's id. Stays until the webhook is deleted.

@@ -94,7 +94,8 @@ boost::asio::awaitable<void> WebhookSender::look() {
   if (term_ == 0) co_return;
   const bool has_notes = co_await read_notes();
   if (!has_notes || context_->shared.is_stopping) co_return;
-  follow_notes(webhooks_in(notes_));
+  const bool can_deliver = notes_.contains(kPlainIdsNote);
+  follow_notes(can_deliver ? webhooks_in(notes_) : std::vector<Webhook>());
   reached_.clear();
   context_->has_progress = true;
   if (saves_now || std::chrono::steady_clock::now() >= next_save_) co_await save(kNotesTime);
@@ -167,8 +168,12 @@ boost::asio::awaitable<void> WebhookSender::save(std::chrono::milliseconds time)
     if (note != to_note(progress_in(notes_, webhook))) add(progress_key(webhook), note);
     used.insert(progress_key(webhook));
   }
-  for (const auto& [key, note] : notes_) {
-    if (is_progress_key(key) && !used.contains(key)) add(key, std::nullopt);
+  if (notes_.contains(kPlainIdsNote) || webhooks_in(notes_).empty()) {
+    for (const auto& [key, note] : notes_) {
+      if (is_progress_key(key) && !used.contains(key)) add(key, std::nullopt);
+    }
+  } else {
+    add(kPlainIdsNote, std::to_string(notes_index_));
   }
   context_->has_progress = has_commands(changes);
   if (!has_commands(changes)) co_return;
