@@ -1,39 +1,9 @@
 #include "core/lanes/lane_opener.hpp"
 
-#include "core/catalog/database_meta.hpp"
-
 namespace quorate {
 
 void LaneOpener::run() {
-  Result<void> done = runtime_.role().open_files(opened_);
-  done&& opened_.lacks_meta ? find_position() : check(std::move(done));
-}
-
-// No two databases share an index, so an entry of this one shows whose file it is.
-void LaneOpener::find_position() {
-  const Index index = engine().get_version().index;
-  for (const Position known : {runtime_.role().required_of(opened_), opened_.record.last}) {
-    if (known.index == index) return restore_meta(known);
-  }
-  runtime_.read_some(index, index, [this](Result<std::vector<Entry>> entries) {
-    runtime_.node().post([this, entries = std::move(entries)] {
-      if (entries && entries->front().database == id())
-        return restore_meta(entries->front().position());
-      finish(fail(ErrorCode::corrupt,
-                  "Its file has lost its state, and is at no position of this database. Put the "
-                  "right files back, or import the file as a new database."));
-    });
-  });
-}
-
-void LaneOpener::restore_meta(Position position) {
-  host_.listener.on_lane_down(opened_.record.info, NodeState::installing,
-                              {.code = ErrorCode::node_unavailable,
-                               .message = "The only copy has lost its state. It is used again, "
-                                          "without its history and idempotency keys."});
-  ClusterMeta meta = first_meta(host_.node.cluster_id(), host_.node.id(), opened_.record);
-  meta.applied = position;
-  check(engine().write_meta(meta));
+  check(runtime_.role().open_files(opened_));
 }
 
 void LaneOpener::check(Result<void> done) {

@@ -27,8 +27,6 @@ class LaneOpener {
  private:
   DatabaseId id() const { return opened_.record.info.id; }
   ReplicatedEngine& engine() const { return *opened_.replica.engine; }
-  void find_position();
-  void restore_meta(Position position);
   void check(Result<void> done);
   Result<void> install_snapshot();
   std::string reason_to_distrust(EntryRange missing);

@@ -32,11 +32,10 @@ Result<void> LaneRole::open_own_files(OpenedLane& opened) const {
       is_only_data_node(members ? *members : host_.catalog.cluster()->membership,
                         host_.node.id())) {
     // The engine may be able to mend its state.
-    if (auto mended = engine.confirm_content(); !mended && !is_fault_of_files(mended.error()))
-      return mended;
+    Result<void> mended = engine.confirm_content();
+    if (!mended && !is_fault_of_files(mended.error())) return mended;
     meta = engine.read_meta();
-    opened.lacks_meta = !meta && is_fault_of_files(meta.error());
-    if (opened.lacks_meta) return {};
+    if (!meta && !mended) return mended;
   }
   if (!meta) return fail(meta);
   const ClusterMeta first = first_meta(host_.node.cluster_id(), host_.node.id(), opened.record);

@@ -23,8 +23,6 @@ struct OpenedLane {
   ReplicaStart start = {};
   // Why the database must be fetched from another node; empty if it need not.
   std::string repair_reason = {};
-  // It is the only copy, and has lost its meta. The engine knows just its index.
-  bool lacks_meta = false;
 };
 
 struct LaneParts {
@@ -55,8 +53,7 @@ class LaneRole {
 
   // Whether the database can be from release 0.2, which had only one.
   virtual bool may_have_rows() const { return false; }
-  // Sets the engine, which has a meta unless `lacks_meta`, the snapshots and
-  // ReplicaStart::log_base. Blocks.
+  // Sets the engine, which has a meta, the snapshots and ReplicaStart::log_base. Blocks.
   virtual Result<void> open_files(OpenedLane& opened);
   // Where the files must be at least. The term is 0 if it is not known.
   virtual Position required_of(const OpenedLane& opened) const {

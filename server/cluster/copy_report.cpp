@@ -100,6 +100,9 @@ void describe(const LocalCopy& copy, std::ostream& out) {
       << (copy.has_changed_pages ? "its pages do not match their checksums" : "no damage found")
       << "; applied up to entry " << copy.meta.applied.index << " of term "
       << copy.meta.applied.term << "\n";
+  // The members are stored in that file.
+  if (copy.meta.membership.members.empty())
+    out << "  its -state file is lost, with the idempotency keys, history and webhooks of main\n";
   describe_log(copy, out);
   if (!copy.quarantine.empty()) out << "  the node did not trust it: " << copy.quarantine << "\n";
   out << "  schema " << to_string(copy.content.schema) << "\n";

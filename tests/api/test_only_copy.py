@@ -6,6 +6,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 import pytest
+import requests
 from backups import EVERY, report, run, wait_for_backup
 from conftest import Server
 from one_node import BALANCE, NAMES, OneNode
@@ -147,3 +148,74 @@ def test_copies_that_differ_without_a_majority_fail_the_status_and_reach_no_back
     assert run("recover", *flags, "--keep", "n2", "--yes").returncode == 0
     server.start().wait_caught_up()
     assert Tenant(server, name).post("/v1/transactions", body, headers={"Idempotency-Key": "once"}).ok
+
+
+def pay(node: OneNode, name: str) -> requests.Response:
+    body = {"statements": [{"sql": "INSERT INTO payment VALUES (1)"}], "timeout_ms": 1000}
+    return node[name].post("/v1/transactions", body, headers={"Idempotency-Key": "once"})
+
+
+def lose_state(node: OneNode, name: str, is_spoilt: bool = False, trims_log: bool = True) -> bytes:
+    """After a payment. Returns what the file had."""
+    assert node[name].write("CREATE TABLE payment (n)").ok and pay(node, name).ok
+    node.stop()
+    if trims_log:
+        assert run("recover", *node.flags, "--keep", "n1", "--yes").returncode == 0
+    state = Path(f"{node.files[name]}-state")
+    content = state.read_bytes()
+    state.unlink()
+    if is_spoilt:
+        state.write_bytes(b"no database " * 1000)
+    node.start()
+    return content
+
+
+@pytest.mark.parametrize("name", NAMES[:2])
+@pytest.mark.parametrize("is_spoilt", [False, True])
+def test_a_lost_state_is_refused_until_it_is_put_back(make_server: MakeServer, tmp_path: Path, name: str,
+                                                      is_spoilt: bool) -> None:
+    node = OneNode(make_server, tmp_path)
+    content = lose_state(node, name, is_spoilt)
+    node.check(*(other for other in NAMES if other != name))
+    assert pay(node, name).status_code == 503
+    node.wait_for_failure(RESTORE)
+    node.server.wait_log("-state is missing, or damaged")
+    node.stop()
+    file = node.files[name]
+    if name != "main":
+        for suffix in ("-wal", "-shm", "-state-wal", "-state-shm"):
+            Path(f"{file}{suffix}").unlink(missing_ok=True)
+        Path(f"{file}.damaged").rename(file)
+    Path(f"{file}-state").write_bytes(content)
+    node.start()
+    node.check()
+    assert pay(node, name).ok and node[name].rows("SELECT * FROM payment") == [[1]]
+
+
+def test_a_complete_log_replaces_a_lost_state(make_server: MakeServer, tmp_path: Path) -> None:
+    node = OneNode(make_server, tmp_path)
+    lose_state(node, "shop", trims_log=False)
+    node.check()
+    assert pay(node, "shop").ok and node["shop"].rows("SELECT * FROM payment") == [[1]]
+
+
+def test_recover_continues_without_the_state_of_main(make_server: MakeServer, tmp_path: Path) -> None:
+    node = OneNode(make_server, tmp_path)
+    lose_state(node, "main")
+    node.wait_for_failure("and run `quorate recover`.")
+    node.stop()
+    assert "its -state file is lost" in run("recover", *node.flags).stdout
+    assert run("recover", *node.flags, "--keep", "n1", "--yes").returncode == 0
+    node.start()
+    node.check()
+
+
+def test_a_database_without_its_state_can_be_imported(make_server: MakeServer, tmp_path: Path) -> None:
+    node = OneNode(make_server, tmp_path)
+    lose_state(node, "shop")
+    node.check("main")
+    assert node.read("shop").status_code == 503
+    node.server.wait_log("quorate db create NAME --file")
+    imported = run("db", "create", "rescued", "--file", f"{node.files['shop']}.damaged", "--url", node.server.url)
+    assert imported.returncode == 0, imported.stderr
+    assert node["rescued"].rows("SELECT * FROM payment") == [[1]]

@@ -82,19 +82,16 @@ def test_bad_files_are_replaced(make_cluster: MakeCluster, name: str, victim: st
         tenants.check()
 
 
-@both
-def test_the_only_copy_continues(make_cluster: MakeCluster, name: str) -> None:
+def test_the_only_copy_continues_after_a_vacuum(make_cluster: MakeCluster) -> None:
     cluster = make_cluster(1, FORGETFUL)
     tenants, [node] = with_cut_log(cluster), cluster
+    node.terminate()
     # Only in a further database does a VACUUM leave a sign that tells it from damage.
-    vacuumed = [] if name == "main" else [("terminate", vacuum)]
-    for stop, fault in (("terminate", lose_state), ("kill", lose_state), ("kill", spoil_state), *vacuumed):
-        getattr(node, stop)()
-        fault(file_of(tenants, node, name))
-        node.start()
-        tenants.add()
-        tenants.check()
-    assert wait_until(lambda: tenants.compare_copies(name)["equal"], PATIENCE_S)
+    vacuum(tenants.file(node, "shop"))
+    node.start()
+    tenants.add()
+    tenants.check()
+    assert wait_until(lambda: tenants.compare_copies("shop")["equal"], PATIENCE_S)
     assert not list(node.volume.path.rglob("*.damaged*"))
 
 

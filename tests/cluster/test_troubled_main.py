@@ -2,7 +2,6 @@
 
 from concurrent.futures import ThreadPoolExecutor
 
-import pytest
 from processes import PATIENCE_S, PATIENT, Node, wait_until
 from tenants import QUICK_STOP, Tenants, attempt, catalog_of, remove_log
 from test_any_database import MakeCluster, spoil_state
@@ -22,14 +21,12 @@ def stop_with_users(tenants: Tenants) -> Node:
     return node
 
 
-@pytest.mark.parametrize("recovers", [False, True])
-def test_the_catalog_replaces_lost_users(make_cluster: MakeCluster, recovers: bool) -> None:
+def test_the_catalog_replaces_lost_users(make_cluster: MakeCluster) -> None:
     cluster = make_cluster(1, QUICK_STOP)
     node = stop_with_users(Tenants(cluster))
     recover = ["recover", *node.command(*cluster.members_flag())[2:], "--keep", node.id, "--yes"]
     spoil_state(node.database)
-    if recovers:
-        quorate(*recover)
+    quorate(*recover)
     cluster.start()
     cluster.wait_writable(node, "UPDATE item SET number = 7")
     check_state(node)
@@ -54,7 +51,7 @@ def test_nobody_gets_in_without_the_catalog_and_the_spare_copy(make_cluster: Mak
     spoil_state(node.database)
     assert "users and tokens" in keep(cluster, node, "--only-main").stderr
     cluster.start_node(node)
-    node.wait_unready("users and tokens")
+    node.wait_unready("data.db-state")
     query = {"sql": "SELECT 1", "consistency": "local", "timeout_ms": 200}
     assert attempt(node, "POST", "/v1/query", query).status_code == 503
 

@@ -149,12 +149,11 @@ ClusterMeta PageCopy::read_meta() {
 
 Result<void> PageCopy::write_meta(const ClusterMeta& meta) {
   if (lacks_stamp_) throw_missing_stamp();
+  throw_if_failed(check_row_is_known());
   OwnRow next = row();
   next.cluster_id = meta.cluster_id;
   next.node_id = meta.node_id;
   next.role = meta.role;
-  // With a lost state, nothing tells whose indexes these are, so they are never computed anew.
-  if (!check_row_is_known()) next.sqlite_version = kApplicationsSqlite;
   next.progress = progress_of(meta);
   next.has_accounts |= !meta.accounts.empty();
   next.format = std::max(next.format, meta.membership.format);
@@ -176,11 +175,17 @@ Result<void> PageCopy::trust_content(bool accepts_changes) {
     return {};
   });
   if (!checked && checked.error().code != ErrorCode::quarantined) return checked;
-  if (!checked || !check_row_is_known()) {
-    return fail(ErrorCode::corrupt, "The file " + state_file_of(committed_->file).string() +
-                                        " is damaged beyond repair. If you move it and its -wal "
-                                        "file away, the database continues without its "
-                                        "idempotency keys, history and webhooks.");
+  // Without its keys, a retry would be applied twice. Only an operator may accept that.
+  if (!checked || !check_row_is_known() || (!state_ && !accepts_changes)) {
+    return fail(
+        ErrorCode::corrupt,
+        "The file " + state_file_of(committed_->file).string() +
+            " is missing, or damaged beyond repair. If you have a sound one, stop the node, "
+            "and put it back. To continue without the database's idempotency keys, history "
+            "and webhooks, " +
+            (layout().policy().has_own_table
+                 ? "move it and its -wal file away, and run `quorate recover`."
+                 : "import the database's file with `quorate db create NAME --file`."));
   }
   if (is_same && distrust_.empty() && watch_.check_unchanged()) return {};
   if (row().has_accounts && read_meta().accounts.empty()) {
