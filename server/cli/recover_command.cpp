@@ -45,12 +45,13 @@ void tell_what_is_next(const Recovered& recovered, std::ostream& out) {
   }
   out << "\nNext:\n"
          "  1. Start this node as usual: the same options, with `serve` in place of `recover`.\n"
-         "  2. On other machines, move each node's database and log away (a witness has only a "
-         "log), and start\n"
-         "     it as usual. It joins as a new node and gets everything from this one.\n"
-         "  3. Look at GET /v1/cluster: all nodes should be running.\n"
-         "  4. If the nodes have certificates, run `quorate node remove ID` for each machine that "
-         "must not return.\n";
+         "  2. On other machines, move the data directory away, and join with a new `quorate "
+         "cluster token`.\n"
+         "     In a cluster without join tokens, move each node's database and log away (a witness "
+         "has only a\n"
+         "     log), and start it as usual. It joins as a new node and gets everything from this "
+         "one.\n"
+         "  3. Look at GET /v1/cluster: all nodes should be running.\n";
 }
 
 void tell_losses(const RecoveryLosses& losses, std::ostream& out) {

@@ -9,10 +9,12 @@
 #include "core/legacy/state_in_main.hpp"
 #include "core/storage/file.hpp"
 #include "core/storage/snapshot_files.hpp"
+#include "core/util/unix_time.hpp"
 #include "engines/registry.hpp"
 #include "server/cluster/former_catalog.hpp"
 #include "server/cluster/node_databases.hpp"
 #include "server/cluster/offline_replay.hpp"
+#include "server/joining/admission_records.hpp"
 
 namespace quorate {
 namespace {
@@ -82,6 +84,7 @@ class DatabaseRecovery {
       membership.format = std::max(membership.format, ClusterFormat::catalog);
     membership.settings = next_.cluster().settings;
     next_.begin_cluster(membership);
+    if (membership.format >= ClusterFormat::catalog) shut_out_former_nodes();
     done = log.write({.hard_state = HardState{.term = end_.term, .voted_for = {}}});
     if (done) done = log.install(end_, membership);
     if (done && membership.format >= ClusterFormat::databases) done = write_catalog();
@@ -93,6 +96,16 @@ class DatabaseRecovery {
   void include(Position position) {
     end_ = {.index = std::max(end_.index, position.index),
             .term = std::max(end_.term, position.term)};
+  }
+
+  // A machine that is lost must not come back as a new member, and get all data.
+  void shut_out_former_nodes() {
+    ClusterRecord cluster = next_.cluster();
+    AccountsChange change{.version = cluster.accounts.version() + 1};
+    remove_other_nodes(cluster.accounts, owner_.identity.node, unix_ms(), change);
+    if (change.tokens.empty()) return;
+    cluster.accounts.apply(change);
+    next_.set_cluster(std::move(cluster));
   }
 
   // A database without a name was still being filled, so no client has used it.

@@ -79,6 +79,19 @@ void put(AccountsChange& change, const NodeKey& key) {
                             .expires_ms = key.removed_ms};
 }
 
+void remove_other_nodes(const Accounts& before, const NodeId& kept, std::int64_t now_ms,
+                        AccountsChange& change) {
+  before.tokens().for_each([&](const std::string& id, const Token& token) {
+    if (!is_node_key(token)) return true;
+    auto record = find_node_key(before, id.substr(std::string_view(kNodeKeyPrefix).size()));
+    if (!record || record->node == kept || record->key.empty() || record->removed_ms != 0)
+      return true;
+    record->removed_ms = now_ms;
+    put(change, *record);
+    return true;
+  });
+}
+
 bool is_invitation(const Token& token) {
   return token.user == kUserOfInvitations;
 }

@@ -47,6 +47,10 @@ std::optional<NodeKey> find_node_key(const Accounts& accounts, const NodeId& nod
 void put(AccountsChange& change, const Invitation& invitation);
 void put(AccountsChange& change, const NodeKey& key);
 
+// Records that every node with a known key is removed, except `kept`.
+void remove_other_nodes(const Accounts& before, const NodeId& kept, std::int64_t now_ms,
+                        AccountsChange& change);
+
 // Whether the token is the encoding of an Invitation, or of a NodeKey.
 bool is_invitation(const Token& token);
 bool is_node_key(const Token& token);

@@ -101,6 +101,28 @@ def test_a_removed_machine_stays_out_although_it_has_the_key_of_the_ca(site):
     site.must("quorate node wait n4")
 
 
+def test_after_a_recovery_a_former_node_needs_a_new_token(site):
+    site.start_three().must("quorate sql 'CREATE TABLE t (x); INSERT INTO t VALUES (7)'")
+    first, third = site["first"], site["third"]
+    for name in ("third", "second", "first"):
+        site[name].kill()
+    site.must(f"quorate recover --config {first.data}/quorate.toml --keep n1 --yes")
+    first.start()
+    site.must("quorate node wait --count 1")
+    shutil.rmtree(third.data / "n3")
+    third.log_path.unlink()
+    third.start()
+    refusal = "the node was removed from the cluster"
+    assert wait_until(lambda: refusal in third.log() or "n3" in site.nodes(), PATIENCE_S, 0.2)
+    assert list(site.nodes()) == ["n1"]
+    third.kill()
+    shutil.rmtree(third.data)
+    third.serve(site.must("quorate cluster token") + " --node-id n3")
+    site.must("quorate node wait --count 2")
+    site.ask("third")
+    assert site.must("quorate sql --format csv 'SELECT x FROM t'").split() == ["x", "7"]
+
+
 def test_a_node_that_was_away_follows_a_leader_that_it_has_never_heard_of(site):
     third = site.start_three()["third"]
     third.kill()
