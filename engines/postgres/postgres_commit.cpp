@@ -156,6 +156,12 @@ Result<void> PostgresEngine::commit(const std::vector<KeyedOutcome>& outcomes) {
     rollback();
     return fail(kind);
   }
+  if (*kind == CommitKind::refused) {
+    rollback();
+    if (auto connected = connect(); !connected) return connected;
+    if (auto prepared = prepare_two_phases(*connection_, schema_); !prepared) return prepared;
+    return fail(ErrorCode::overloaded, "The database has just got shards. Retry.");
+  }
   Result<void> done = send_commit();
   if (done) done = connection_->sync();
   if (done) done = connection_->read_rest(stop, [this](auto* row) { note(row); });
@@ -178,7 +184,7 @@ Result<CommitKind> PostgresEngine::begin_commit(const std::vector<KeyedOutcome>&
   const bool expects_no_shards = !service_.has_shards && !is_interactive_;
   Result<CommitKind> kind =
       expects_no_shards ? CommitKind::atomic : enlist_shards(*connection_, schema_, stop);
-  if (!kind) return kind;
+  if (!kind || *kind == CommitKind::refused) return kind;
   if (*kind == CommitKind::atomic) {
     const Result<void> sent = send_records(outcomes, expects_no_shards);
     return sent ? kind : fail(sent);

@@ -78,14 +78,27 @@ Result<void> create_two_phase_table(PostgresConnection& connection, const std::s
 
 }  // namespace
 
-Result<ShardSurvey> set_up_shards(PostgresConnection& connection, const std::string& schema) {
+Result<void> prepare_two_phases(PostgresConnection& connection, const std::string& schema) {
   Result<FoundShards> found = find_shards(connection, kFindShards, schema, {});
-  Result<void> created;
-  if (found && found->lacks_two_phase_table()) {
-    created = create_two_phase_table(connection, schema);
-    // If that has failed, another session may have been first.
-    found = find_shards(connection, kFindShards, schema, {});
+  if (!found) return fail(found);
+  if (found->has_two_phase_table) return {};
+  if (!found->has_workers) {
+    return fail(ErrorCode::sql_error,
+                "Citus has no workers yet. Connect to the database itself to add the first one.");
   }
+  Result<void> created = create_two_phase_table(connection, schema);
+  if (created) return created;
+  // Another session may have been first.
+  found = find_shards(connection, kFindShards, schema, {});
+  if (found && found->has_two_phase_table) return {};
+  return fail(created.error().code,
+              "Writes are refused, because Citus's workers could commit them in part. To prevent "
+              "that, Quorate must create the distributed table " +
+                  two_phase_table(schema) + " on the coordinator. " + created.error().message);
+}
+
+Result<ShardSurvey> set_up_shards(PostgresConnection& connection, const std::string& schema) {
+  const Result<FoundShards> found = find_shards(connection, kFindShards, schema, {});
   if (!found) return fail(found);
   ShardSurvey survey{.has_shards = found->has_foreign_tables || found->has_citus};
   if (found->has_foreign_tables) {
@@ -94,11 +107,8 @@ Result<ShardSurvey> set_up_shards(PostgresConnection& connection, const std::str
         "write to them fails, its outcome is unknown, and it may be applied in part.");
   }
   if (found->lacks_two_phase_table()) {
-    survey.warnings.push_back(
-        "Citus's workers may commit separately, so the outcome of a failed commit is unknown. To "
-        "prevent that, Quorate must create the distributed table " +
-        two_phase_table(schema) + " on the coordinator. " +
-        (created ? "" : created.error().message));
+    if (auto prepared = prepare_two_phases(connection, schema); !prepared)
+      survey.warnings.push_back(prepared.error().message);
   }
   return survey;
 }
@@ -109,6 +119,7 @@ Result<CommitKind> enlist_shards(PostgresConnection& connection, const std::stri
     return fail(sent);
   const Result<FoundShards> found = find_shards(connection, kFindWrittenShards, schema, stop);
   if (!found) return fail(found);
+  if (found->lacks_two_phase_table()) return CommitKind::refused;
   // If one worker has all changes, Citus commits there first, without preparing. It uses two phases
   // for any transaction that copies rows from the coordinator, even none.
   if (found->has_two_phase_table) {
@@ -116,8 +127,7 @@ Result<CommitKind> enlist_shards(PostgresConnection& connection, const std::stri
                                                       " SELECT * FROM generate_series(1, 0)");
     if (!sent) return fail(sent);
   }
-  const bool is_piecemeal = found->has_foreign_tables || found->lacks_two_phase_table();
-  return is_piecemeal ? CommitKind::piecemeal : CommitKind::atomic;
+  return found->has_foreign_tables ? CommitKind::piecemeal : CommitKind::atomic;
 }
 
 }  // namespace quorate

@@ -21,7 +21,7 @@ inline constexpr const char* kHasShards =
 struct ShardSurvey {
   // See kHasShards.
   bool has_shards = false;
-  // For the operator: why some commits are not atomic.
+  // For the operator: why some commits are not atomic, or are refused.
   std::vector<std::string> warnings;
 };
 
@@ -34,11 +34,16 @@ enum class CommitKind {
   atomic,
   // Other servers commit first, one by one. They keep their part if a later commit fails.
   piecemeal,
+  // Citus would commit so, because it lacks its table. Roll back, and call prepare_two_phases().
+  refused,
 };
 
 // Makes the commit of the open transaction atomic if it can. Call it after the client's last
 // statement. It runs deferred triggers, and fails if they do.
 Result<CommitKind> enlist_shards(PostgresConnection& connection, const std::string& schema,
                                  const PostgresConnection::Stop& stop);
+
+// Creates the table that enlist_shards() has missed. No transaction may be open.
+Result<void> prepare_two_phases(PostgresConnection& connection, const std::string& schema);
 
 }  // namespace quorate

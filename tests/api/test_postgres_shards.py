@@ -166,6 +166,33 @@ def test_a_lost_shard_is_unavailable(shards: Shards, sharded: Server) -> None:
         shards.worker.start()
 
 
+def test_citus_takes_no_write_without_two_phases(shards: Shards, unstarted: Server) -> None:
+    """Citus's catalog is imitated. Its function fails until the table `worker` has a row."""
+    change_catalog = "SET allow_system_table_mods = on"
+    shards.coordinator.psql(
+        change_catalog,
+        "CREATE TABLE pg_catalog.pg_dist_node AS SELECT 1 AS groupid",
+        "CREATE TABLE pg_catalog.pg_dist_partition (logicalrelid regclass)",
+        "CREATE TABLE worker (n integer)",
+        "CREATE TABLE entries (value integer)",
+        """CREATE FUNCTION create_distributed_table(name regclass, key text, shard_count integer) RETURNS void
+           LANGUAGE plpgsql AS $$ BEGIN
+             IF NOT EXISTS (SELECT FROM worker) THEN RAISE insufficient_privilege; END IF;
+             INSERT INTO pg_dist_partition VALUES (name); END $$""",
+    )
+    try:
+        server, insert = unstarted.start(), "INSERT INTO entries VALUES (1)"
+        for refused in (server.write(insert), keyed(server, "once", insert)):
+            assert not refused.ok and "_cluster_two_phase" in refused.text
+            assert refused.json()["outcome"] == "not_applied"
+        assert server.rows("SELECT * FROM entries") == []
+        shards.coordinator.psql("INSERT INTO worker VALUES (1)")
+        assert keyed(server, "once", insert).ok and keyed(server, "once", insert).ok
+        assert server.rows("SELECT * FROM entries") == [[1]]
+    finally:
+        shards.coordinator.psql(change_catalog, "DROP TABLE pg_catalog.pg_dist_node, pg_catalog.pg_dist_partition")
+
+
 def test_the_views_of_extensions_are_not_listed(sharded: Server) -> None:
     sharded.must_write("CREATE EXTENSION pg_buffercache")
     assert [table["name"] for table in sharded.get("/v1/tables").json()["tables"]] == ["shard_a", "shard_b"]
