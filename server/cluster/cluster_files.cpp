@@ -196,6 +196,20 @@ Result<void> set_database_aside(const NodeConfig& node, const Error& damage) {
   return sync_directory(directory_of(aside));
 }
 
+// An empty database would overwrite the state, which is needed if the lost file is put back.
+Result<void> set_state_aside(const NodeConfig& node) {
+  const std::string state = database_file(node.database, "-state");
+  if (!fs::exists(state)) return {};
+  std::string aside = state + ".before";
+  for (int i = 2; fs::exists(aside); ++i) aside = state + ".before-" + std::to_string(i);
+  spdlog::warn("{} is kept as {}. Put it back together with the database.", state, aside);
+  for (const char* suffix : {"-wal", ""}) {
+    if (!fs::exists(state + suffix)) continue;
+    if (auto moved = system_disk().rename(state + suffix, aside + suffix); !moved) return moved;
+  }
+  return sync_directory(directory_of(aside));
+}
+
 // Opens the database, which may be one that Quorate has not used yet. Checking such a database
 // reads all of it; `is_checked` avoids doing so twice.
 Result<void> open_database(const std::string& engine_name, const NodeConfig& node, NodeFiles& files,
@@ -321,6 +335,9 @@ Result<void> replace_lost_database(const NodeConfig& node, NodeFiles& files, Con
   const std::string lost = "Node " + node.id + " has lost its database.";
   spdlog::warn("{} It re-syncs from another node, if there is one; see quorate status.", lost);
   if (auto marked = write_quarantine_marker(node, lost); !marked) return marked;
+  if (!has_other_copies(node, files.latest_membership())) {
+    if (auto kept = set_state_aside(node); !kept) return kept;
+  }
   files.quarantined = true;
   files.meta = ClusterMeta{.cluster_id = files.cluster_id(),
                            .node_id = node.id,

@@ -64,6 +64,10 @@ class NodeDatabases final : public DatabaseStore {
       if (auto created = create_durable_directory(directory_); !created) return fail(created);
       has_durable_directory_ = true;
     }
+    // The empty database would overwrite a state that is needed if the file is put back.
+    if (is_in_directory && !is_present(path) && is_present(path.string() + "-state")) {
+      if (auto moved = set_aside(id); !moved) return fail(moved);
+    }
     auto engine =
         open_engine(engine_, {.uri = path,
                               .activity = node_.activity_of ? node_.activity_of(id) : nullptr,

@@ -151,6 +151,8 @@ def test_the_only_node_puts_an_open_file_back(make_server: MakeServer, tmp_path:
 def test_a_closed_database_is_missed_and_can_be_put_back(make_server: MakeServer, tmp_path: Path) -> None:
     node = OneNode(make_server, tmp_path, "--database-idle-ms", 100)
     file = node.files["shop"]
+    request = "/v1/transactions", {"statements": [{"sql": "CREATE TABLE once (a)"}]}
+    assert node["shop"].post(*request, headers={"Idempotency-Key": "once"}).ok
     wait_for_catalog(node)
     node.server.wait_for(lambda: not Path(f"{file}-wal").exists())
     rename(file)
@@ -158,8 +160,10 @@ def test_a_closed_database_is_missed_and_can_be_put_back(make_server: MakeServer
     node.server.wait_log("database shop", "stop the node, and put them back")
     node.stop()
     file.with_name("elsewhere").rename(file)
+    Path(f"{file}.damaged-state").rename(f"{file}-state")
     node.start()
     node.check()
+    assert node["shop"].post(*request, headers={"Idempotency-Key": "once"}).ok
 
 
 def test_a_removed_catalog_is_written_again(make_server: MakeServer, tmp_path: Path) -> None:

@@ -219,3 +219,18 @@ def test_a_database_without_its_state_can_be_imported(make_server: MakeServer, t
     imported = run("db", "create", "rescued", "--file", f"{node.files['shop']}.damaged", "--url", node.server.url)
     assert imported.returncode == 0, imported.stderr
     assert node["rescued"].rows("SELECT * FROM payment") == [[1]]
+
+
+def test_the_state_is_kept_while_main_is_missing(make_server: MakeServer, tmp_path: Path) -> None:
+    node = OneNode(make_server, tmp_path)
+    assert node["main"].write("CREATE TABLE payment (n)").ok and pay(node, "main").ok
+    node.stop()
+    elsewhere = node.main.rename(tmp_path / "elsewhere")
+    node.start()
+    node.server.wait_log("data.db-state.before")
+    node.stop()
+    elsewhere.rename(node.main)
+    Path(f"{node.main}-state.before").rename(f"{node.main}-state")
+    node.start()
+    node.check()
+    assert pay(node, "main").ok and node["main"].rows("SELECT * FROM payment") == [[1]]
