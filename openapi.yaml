@@ -9763,17 +9763,13 @@ components:
           type: string
         role:
           type: string
-          enum: [leader, follower, witness, learner, master, backup]
+          enum: [leader, follower, witness, learner]
           description: |
             A witness votes and keeps the log, but has no data. A learner receives
             everything and does not vote yet.
         preferred_leader:
           type: boolean
           description: It is elected first.
-        preferred_master:
-          type: boolean
-          deprecated: true
-          description: The same as `preferred_leader`, for clients of release 0.1.
         state:
           type: string
           enum: [running, starting, catching_up, repairing, installing, failed, quarantined, removed, stopped, unreachable, unknown]

@@ -157,7 +157,6 @@ void make_nodes(ServeConfig& config) {
     return;
   }
   for (const std::string& database : config.databases) add(database);
-  for (const std::string& database : config.further_databases) add(database);
 }
 
 }  // namespace

@@ -34,8 +34,6 @@ struct ServeConfig {
   ClusterConfig cluster;
   // --db: one path per node.
   std::vector<std::string> databases;
-  // --backup: the paths of further nodes, which follow those of `databases`.
-  std::vector<std::string> further_databases;
   // How many servers a database that replicates itself has. 0: as many as its URI names.
   std::size_t database_servers = 0;
   // Directory for the nodes of this process if --db is not given.

@@ -47,14 +47,6 @@ Applied apply_database(ServeConfig& config, std::string_view given) {
   return {};
 }
 
-Applied apply_further_database(ServeConfig& config, std::string_view given) {
-  if (given.empty()) return std::unexpected("must not be empty");
-  if (!is_file_path(given) || given.contains("://"))
-    return std::unexpected("must be the path of a file");
-  config.further_databases.emplace_back(given);
-  return {};
-}
-
 constexpr std::uint64_t kMostDatabaseServers = 100;
 
 Applied apply_mode(ServeConfig& config, std::string_view given) {
@@ -205,14 +197,6 @@ void add_basic_settings(std::vector<Setting>& settings) {
        .default_text = {},
        .is_list = true,
        .apply = apply_database});
-  settings.push_back({.name = "backup",
-                      .group = group,
-                      .value_name = "PATH",
-                      .documentation = "A former name for an additional --db. For backups, see "
-                                       "--backup-to.",
-                      .default_text = {},
-                      .is_list = true,
-                      .apply = apply_further_database});
   Setting data_directory = text(
       "data-dir", group, "DIR", [](ServeConfig& c) -> auto& { return c.data_directory; },
       "Without --db: where the nodes of this process are kept, each in a directory of its own with "

@@ -118,15 +118,6 @@ void check_together(const ServeConfig& config, std::vector<std::string>& errors)
         "A database that replicates itself needs one --db, which may name several hosts, and no "
         "--node-id.");
   }
-  if (!config.further_databases.empty() && (is_member || is_on_server(config))) {
-    errors.push_back(
-        "--backup adds a SQLite node to this process, so it excludes --node-id and PostgreSQL. "
-        "For backups, give --backup-to.");
-  } else if (!config.further_databases.empty() && config.databases.empty()) {
-    errors.push_back(
-        "--backup needs --db, which names the database of the first node. For backups, give "
-        "--backup-to.");
-  }
   const std::string& collector = config.trace.to;
   if (!collector.empty() && !collector.starts_with("http://") && !collector.starts_with("https://"))
     errors.push_back("--trace-to must begin with http:// or https://.");

@@ -18,7 +18,6 @@ source tools/releases.sh
 source tools/sanitizers.sh
 
 readonly LAST_RELEASE=9742d606
-readonly RELEASE_0_5=9703e153
 readonly SANITIZER_PACKAGES=(libclang-rt-19-dev llvm-19)
 readonly USUAL_PACKAGES=(
   python3 python3-{jsonschema,prometheus-client,pytest,pytest-timeout,pytest-xdist,requests,yaml} fuse3
@@ -186,8 +185,6 @@ prepare() {
     export QUORATE_LAST_RELEASE
   fi
   if [[ " $* " == *" machines "* ]]; then
-    QUORATE_RELEASE_0_5=$(release_binary "$RELEASE_0_5")
-    export QUORATE_RELEASE_0_5
     ./dev package
     install_machine_system build/packages/*.deb
   fi

@@ -22,11 +22,6 @@ namespace {
 constexpr std::size_t kMaxSettingsBytes = 16UL * 1024 * 1024;
 constexpr std::uint16_t kUsualHttpPort = 8080;
 constexpr std::uint16_t kUsualPeerPort = 7101;
-// Up to release 0.4, the example and the Debian package's configuration had these lines. They only
-// repeat the default, and no user chose them. deploy/debian/postinst knows them too.
-constexpr std::string_view kFormerExampleListen =
-    "# The address to serve HTTP on. On any but this machine's own, clients have to log in.\n"
-    "listen = \"127.0.0.1:8080\"\n";
 
 std::unexpected<Error> setup_mistake(std::string message) {
   return fail(ErrorCode::malformed_request, std::move(message));
@@ -123,7 +118,6 @@ Result<NodeSetup> NodeSetup::plan(SetupFlags flags, const std::string& origin) {
     setup.given_ = std::move(*given);
     const std::string text = read_text_file(setup.config_, kMaxSettingsBytes).value_or("");
     setup.is_done_ = text.contains(setup.heading_.substr(0, setup.heading_.size() - 1));
-    if (!setup.is_done_ && text.contains(kFormerExampleListen)) setup.given_.erase("listen");
   }
   if (setup.is_done_) {
     if (auto same = check_same_options(flags, setup.given_); !same) return fail(same);
@@ -290,10 +284,8 @@ Result<void> NodeSetup::write_settings(const SetupSettings& settings) const {
     if (!given_.contains(name)) text += toml_line(name, values);
   }
   if (!is_present(config_)) return write_new_file(config_, text);
-  Result<std::string> former = read_text_file(config_, kMaxSettingsBytes);
+  const Result<std::string> former = read_text_file(config_, kMaxSettingsBytes);
   if (!former) return fail(former);
-  if (const std::size_t at = former->find(kFormerExampleListen); at != std::string::npos)
-    former->erase(at, kFormerExampleListen.size());
   return replace_small_file(config_, *former + "\n" + text);
 }
 

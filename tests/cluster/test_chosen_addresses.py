@@ -9,11 +9,6 @@ from tests.harness.paths import BINARY, ROOT
 from tests.harness.process import Process
 
 EXAMPLE = (ROOT / "config/quorate.example.toml").read_text()
-EXAMPLE_OF_0_4 = """# The address to serve HTTP on. On any but this machine's own, clients have to log in.
-listen = "127.0.0.1:8080"
-
-log-requests = true
-"""
 # In a network of its own, with one address.
 INIT = [*LEASH, "unshare", "--map-root-user", "--net", "sh", "-ec", """
     ip link add eth0 type veth peer name eth1
@@ -25,13 +20,12 @@ INIT = [*LEASH, "unshare", "--map-root-user", "--net", "sh", "-ec", """
 
 @pytest.mark.parametrize(("text", "options", "listen", "url"), [
     (EXAMPLE, "", "0.0.0.0:8080", "10.0.0.3:8080"),
-    (EXAMPLE_OF_0_4, "", "0.0.0.0:8080", "10.0.0.3:8080"),
-    (EXAMPLE_OF_0_4, "--address 10.0.0.3", "0.0.0.0:8080", "10.0.0.3:8080"),
-    (EXAMPLE_OF_0_4, "--listen 10.0.0.3:9000", "10.0.0.3:9000", "10.0.0.3:9000"),
-    (EXAMPLE_OF_0_4.replace("127.0.0.1:8080", "10.0.0.3:9000"), "", "10.0.0.3:9000", "10.0.0.3:9000"),
+    (EXAMPLE, "--address 10.0.0.3", "0.0.0.0:8080", "10.0.0.3:8080"),
+    (EXAMPLE, "--listen 10.0.0.3:9000", "10.0.0.3:9000", "10.0.0.3:9000"),
+    ('listen = "10.0.0.3:9000"\nlog-requests = true', "", "10.0.0.3:9000", "10.0.0.3:9000"),
     ('listen = "127.0.0.1:8080"', "", "127.0.0.1:8080", "127.0.0.1:8080"),
     ('listen = "127.0.0.1:8080"', "--address 10.0.0.3 --listen 127.0.0.1:8080", "127.0.0.1:8080", "127.0.0.1:8080"),
-], ids=["example", "former", "former_with_address", "former_with_option", "edited", "chosen", "confirmed"])
+], ids=["example", "with_address", "with_option", "edited", "chosen", "confirmed"])
 def test_only_the_user_overrides_the_usual_address(tmp_path, text, options, listen, url):
     config = tmp_path / "quorate.toml"
     config.write_text(text)

@@ -30,7 +30,6 @@ JsonTree to_json(const NodeStatus& node) {
   if (node.disk_free_bytes != 0) json["disk_free_bytes"] = node.disk_free_bytes;
   if (node.last_contact_ms) json["last_contact_ms"] = *node.last_contact_ms;
   if (!node.missing_links.empty()) json["missing_links"] = node.missing_links;
-  json["preferred_master"] = node.preferred_leader;
   return json;
 }
 
