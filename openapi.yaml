@@ -8939,7 +8939,7 @@ components:
         application:
           allOf:
             - $ref: '#/components/schemas/VolumeApplication'
-          description: Absent for a standby, a host without a command, and one of an earlier release.
+          description: Absent for a standby, and for a host without a command.
         address:
           type: string
           description: The floating address that it has while it is the owner. Absent if it has none.

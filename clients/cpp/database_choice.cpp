@@ -63,7 +63,7 @@ Result<bool> leads_to_further_database(const ClusterClient& cluster) {
                     .needs_given_url = true};
   NodeReply reply = cluster.try_once(probe);
   const Result<FetchedResponse>& response = reply.response;
-  // Either a proxy has added a prefix of its own, or the release knows none and ignores the header.
+  // A proxy has added a prefix of its own.
   if (response && response->status == 404) {
     probe.path = "/v2";
     probe.headers.emplace_back("x-namespace: main");

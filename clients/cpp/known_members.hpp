@@ -32,7 +32,7 @@ struct KnownMembers {
 };
 
 // Returns "CLUSTER_ID/BRANCH" from a response to kIdentityPath. It is empty for a server without
-// other processes, for release 0.4, and for an error.
+// other processes, and for an error.
 std::string identity_in(const FetchedResponse& response);
 
 // Returns the file in the user's cache directory, or an empty path if there is no such directory.

@@ -23,7 +23,6 @@ constexpr Millis kReportTime{1'000};
 constexpr Millis kQuietOutage{2'500};
 // The lease is not used for this part of its length: clocks drift, and ending a command takes time.
 constexpr int kMarginShare = 16;
-constexpr Millis kBriefReportsTime{10'000};
 
 bool is_of_leader(const std::string& response) {
   const JsonTree json = JsonTree::parse(response, nullptr, false);
@@ -80,20 +79,12 @@ NodeRequest MountLease::report(bool is_leaving) const {
                 {"databases", now.databases}, {"lag_ms", now.lag_ms},       {"locks", now.locks},
                 {"leaving", is_leaving}};
   if (now.volume != 0) body["volume"] = database_id_text(now.volume);
-  if (Clock::now() >= is_brief_until_.load()) add_health(body, now);
+  add_health(body, now);
   return {.method = "PUT",
           .path = "/v1/mounts/" + database_id_text(owner_.mount),
           .body = to_text(body),
           .resending = Resending::safe,
           .time = std::max(kReportTime, length_ / 4)};
-}
-
-// A node of 9703e153 refuses a report with the fields of add_health().
-Result<std::string> MountLease::try_report(bool is_leaving) {
-  Result<std::string> response = link_.try_for_body(report(is_leaving));
-  if (response || response.error().code != ErrorCode::malformed_request) return response;
-  is_brief_until_ = Clock::now() + kBriefReportsTime;
-  return link_.try_for_body(report(is_leaving));
 }
 
 Result<void> MountLease::start(std::function<MountReport()> describe) {
@@ -102,7 +93,6 @@ Result<void> MountLease::start(std::function<MountReport()> describe) {
   const Result<std::string> first = link_.send(report(false), Clock::now() + kPatience);
   if (!first) return fail(first);
   renew(sent);
-  is_brief_until_ = Clock::time_point();
   is_at_follower_ = !is_of_leader(*first);
   threads_.push_back(
       repeat_in_background([this](const std::stop_token&) { return send_report(); }));
@@ -116,7 +106,7 @@ void MountLease::leave() {
   if (threads_.empty()) return;
   threads_.clear();
   // Without it, the lease runs out.
-  [[maybe_unused]] const Result<std::string> left = try_report(true);
+  [[maybe_unused]] const Result<std::string> left = link_.try_for_body(report(true));
 }
 
 bool MountLease::is_lost() {
@@ -141,7 +131,7 @@ Clock::time_point MountLease::send_report() {
   const Clock::time_point next = Clock::now() + kReportPause;
   if (is_lost() || is_withheld_) return next;
   const Millis sent = child::since_boot();
-  const Result<std::string> response = try_report(false);
+  const Result<std::string> response = link_.try_for_body(report(false));
   is_failing_ = !response;
   is_at_follower_ = response && !is_of_leader(*response);
   if (!response) {

@@ -51,7 +51,6 @@ class MountLease {
 
  private:
   NodeRequest report(bool is_leaving) const;
-  Result<std::string> try_report(bool is_leaving);
   void renew(Millis sent);
   // Both return when they are due again.
   Clock::time_point send_report();
@@ -69,8 +68,6 @@ class MountLease {
   std::atomic<Clock::time_point> heard_at_;
   std::atomic<bool> is_failing_ = false;
   std::atomic<bool> is_at_follower_ = false;
-  // Until then, reports have only the fields that nodes of every release accept.
-  std::atomic<Clock::time_point> is_brief_until_ = Clock::time_point::max();
   // Only the reporting thread uses it.
   bool has_logged_outage_ = false;
   std::vector<std::jthread> threads_;

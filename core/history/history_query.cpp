@@ -15,7 +15,7 @@ auto* blob_at(Values& values, std::size_t place) {
   return blob == nullptr ? nullptr : &blob->bytes;
 }
 
-// The lineage follows the settings, where a release without one does not look.
+// The lineage follows the settings.
 std::string encode_head(const HistoryPage& page) {
   const HistorySettings& settings = page.settings;
   Encoder out;
@@ -64,14 +64,12 @@ Query to_query(const HistoryQuery& query) {
   out.put(query.time_us.has_value());
   out.put(query.time_us.value_or(0));
   out.put(query.wants_notes);
-  // A release without an index ignores this, and returns all blocks.
   if (query.row) {
     out.put(std::string_view(query.row->table));
     for (const Value& part : query.row->key) out.put(part);
   }
-  // A release without history takes this for SQL, and names it in its error.
   return {.kind = QueryKind::history,
-          .sql = "history_needs_a_newer_release",
+          .sql = "history",
           .parameters = {.positional = {Blob{out.take()}}, .named = {}}};
 }
 

@@ -1,6 +1,6 @@
 // A special HistoryQuery, which finds the last entry up to an index that the history has recorded.
 // Its page has one block without bytes, with that entry's index and time, even if the entry was the
-// last to expire. Both are 0 if there is none. A node of release 0.4 returns no block.
+// last to expire. Both are 0 if there is none.
 #pragma once
 
 #include "core/history/history_query.hpp"

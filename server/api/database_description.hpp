@@ -17,12 +17,4 @@ inline boost::asio::awaitable<Result<DatabaseInfo>> describe_served(const Served
   co_return co_await await_result<DatabaseInfo>(options.deadline, std::move(start));
 }
 
-// Error: not_supported, if the leader has ignored CatalogChange::is_volume.
-inline Result<DatabaseInfo> expect_volume(Result<DatabaseInfo> changed) {
-  if (!changed || changed->is_volume) return changed;
-  return fail(ErrorCode::not_supported,
-              "The leader runs an earlier release of Quorate, which has no volumes. Upgrade all "
-              "nodes first.");
-}
-
 }  // namespace quorate

@@ -165,8 +165,7 @@ export function Overview({ session }) {
   const [report, setReport] = useState(null);
   const canChange = session.isAdmin && !session.isPostgres;
   const running = cluster.nodes.filter((node) => node.state === "running").length;
-  // Behind a load balancer, a server of release 0.3 may respond, which gives no verdicts.
-  const { can_read = { ok: true }, can_commit = { ok: true } } = cluster.health ?? {};
+  const { can_read, can_commit } = cluster.health;
   const choose = (kind) => () => setChange({ kind });
   return html`
     <h1>Overview</h1>

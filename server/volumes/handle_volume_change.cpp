@@ -103,8 +103,7 @@ HandlerResult post_volume_move(const ClusterServices& services, const HttpReques
     const Result<volume::StepOutcome> outcome = co_await access.run(step);
     if (!outcome) co_return fail(outcome);
     if (outcome->verdict != volume::StepOutcome::Verdict::done)
-      co_return refuse_move(
-          "The volume's hosts have just changed, or the leader runs an earlier release.");
+      co_return refuse_move("The volume's hosts have just changed.");
   }
   co_return HttpResponse{.status = 204};
 }

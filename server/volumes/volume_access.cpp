@@ -118,8 +118,7 @@ awaitable<Result<StepOutcome>> VolumeAccess::create(CreateStep step) {
   if (found) co_return co_await write(creation);
   if (found.error().reason != ErrorReason::not_a_volume) co_return fail(found);
   if (auto empty = co_await check_is_empty(); !empty) co_return fail(empty);
-  const Result<DatabaseInfo> marked = co_await mark(true);
-  if (auto known = expect_volume(marked); !known) co_return fail(known);
+  if (auto marked = co_await mark(true); !marked) co_return fail(marked);
   Result<StepOutcome> outcome = co_await write(creation);
   if (!outcome && outcome.error().reason == ErrorReason::not_a_volume)
     std::ignore = co_await mark(false);

@@ -48,9 +48,7 @@ boost::asio::awaitable<Result<VolumeStatusPage>> list_volume_statuses(
   const Result<DatabasePage> listed =
       co_await await_result<DatabasePage>(options.deadline, std::move(start));
   if (!listed) co_return fail(listed);
-  // A leader of release 0.4 lists other databases, and there are no volumes then.
-  if (listed->databases.empty() || !listed->databases.front().is_volume)
-    co_return VolumeStatusPage();
+  if (listed->databases.empty()) co_return VolumeStatusPage();
   const Result<MountList> reports = co_await call_mounts(services, {}, time);
   if (!reports) co_return fail(reports);
   VolumeStatusPage page{.volumes = {}, .has_more = listed->has_more};

@@ -109,11 +109,8 @@ void print_database_table(const std::vector<ListedDatabase>& databases) {
 }
 
 int run_db_list(DatabaseFlags& flags) {
-  Result<std::vector<ListedDatabase>> databases = list_databases(
+  const Result<std::vector<ListedDatabase>> databases = list_databases(
       [&flags](const std::string& path) { return flags.server.send("GET", path + "&disk=true"); });
-  // A server of an earlier release does not know the parameter.
-  if (!databases && databases.error().code == ErrorCode::malformed_request)
-    databases = list_databases(flags.server);
   if (!databases) return report_failure(in_terms_of_commands(databases.error()));
   if (flags.format == "table") {
     print_database_table(*databases);

@@ -61,8 +61,7 @@ JsonTree node_to_lead(const JsonTree& cluster, const std::string& wanted) {
   JsonTree best;
   for (const JsonTree& node : cluster["nodes"]) {
     if (node.value("id", "") == wanted) return node;
-    const std::string role = node.value("role", "");
-    const bool can_lead = wanted.empty() && (role == "follower" || role == "backup") &&
+    const bool can_lead = wanted.empty() && node.value("role", "") == "follower" &&
                           node.value("state", "") == "running";
     if (can_lead && (best.is_null() || node["lag"] < best["lag"])) best = node;
   }

@@ -103,9 +103,8 @@ bool has_sound_backup(const JsonTree& cluster) {
          backup.value("restore_check", JsonTree::object()).value("state", "") != "failed";
 }
 
-// A server of release 0.3 gives no verdicts.
 JsonTree verdict_of(const JsonTree& cluster, const char* check) {
-  return cluster.value("health", JsonTree::object()).value(check, JsonTree{{"ok", true}});
+  return cluster.value("health", JsonTree::object()).value(check, JsonTree::object());
 }
 
 std::string verdict_text(const JsonTree& verdict) {
@@ -114,7 +113,6 @@ std::string verdict_text(const JsonTree& verdict) {
 }
 
 std::string health_lines(const JsonTree& cluster) {
-  if (!cluster.contains("health")) return "";
   return "This server can read: " + verdict_text(verdict_of(cluster, "can_read")) +
          "\nThe cluster can commit: " + verdict_text(verdict_of(cluster, "can_commit")) +
          "\nThis server is safe to stop: " + verdict_text(verdict_of(cluster, "safe_to_stop")) +
@@ -193,8 +191,7 @@ bool show_clients(Flags& flags) {
   if (!volumes) {
     // The server has no volumes, or does not show them to this user.
     const ErrorCode code = volumes.error().code;
-    if (!judges || code == ErrorCode::not_found || code == ErrorCode::not_supported ||
-        code == ErrorCode::not_permitted)
+    if (!judges || code == ErrorCode::not_supported || code == ErrorCode::not_permitted)
       return true;
     report_failure("Cannot list the volumes. " + volumes.error().message);
     return false;

@@ -56,7 +56,7 @@ std::vector<TextCell> volume_cells(const JsonTree& listed) {
 JsonTree volume_verdict_in(const JsonTree& listed) {
   if (listed.contains("error"))
     return {{"ok", false}, {"reason", "unreadable"}, {"detail", listed["error"]}};
-  return listed.value("health", JsonTree{{"ok", true}});
+  return listed.value("health", JsonTree::object());
 }
 
 std::string application_text(const JsonTree& owner) {

@@ -10,7 +10,7 @@ namespace quorate {
 // Returns an array of those that the user is an admin of, as GET /v1/volumes describes them.
 Result<JsonTree> list_volumes(ApiClient& server);
 
-// Whether no volume that has hosts is down. A server of an earlier release judges none.
+// Whether no volume that has hosts is down.
 bool are_volumes_serving(const JsonTree& volumes);
 // Returns a line for each volume that is down, and for each warning.
 std::string volume_remarks(const JsonTree& volumes);

@@ -123,10 +123,6 @@ Result<std::string> ClusterVolume::post(std::string_view route, std::string body
   if (error.reason == ErrorReason::unknown_database) {
     error.message =
         "The volume " + address_.name + " has been deleted, or this login has lost access to it.";
-  } else if (error.code == ErrorCode::not_found) {
-    error.message =
-        "The node runs an earlier release of Quorate, which has no volumes. Upgrade all nodes "
-        "first.";
   }
   return response;
 }

@@ -8,7 +8,6 @@
 #include "core/catalog/catalog.hpp"
 #include "core/util/digest.hpp"
 #include "core/util/random_number.hpp"
-#include "server/api/database_description.hpp"
 #include "server/api/idempotency_header.hpp"
 #include "server/http/await_result.hpp"
 #include "server/http/problem.hpp"
@@ -69,9 +68,7 @@ class DatabaseCreation {
         services_.process, request_, target, deadline_after(services_.limits.core.default_timeout));
     if (!base) co_return fail(base);
     if (auto made = co_await make_base(*base); !made) co_return fail(made);
-    const bool is_volume = base->is_volume();
-    Result<DatabaseInfo> created = co_await create("", is_volume);
-    if (is_volume) created = expect_volume(std::move(created));
+    Result<DatabaseInfo> created = co_await create("", base->is_volume());
     if (created)
       created = co_await fill_and_name(*created, *base);
     else

@@ -29,7 +29,7 @@ JsonTree database_json(const DatabaseInfo& info, bool with_disk = false) {
       {"max_bytes", info.max_bytes == 0 ? JsonTree() : JsonTree(info.max_bytes)},
       {"created_at", info.created_ms == 0 ? JsonTree() : JsonTree(time_text(info.created_ms))}};
   if (info.is_volume) json["is_volume"] = true;
-  // A leader of an earlier release reports none.
+  // A store need not measure its files.
   if (with_disk) json["disk_bytes"] = std::max(info.disk_bytes, info.bytes);
   return json;
 }
