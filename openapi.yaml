@@ -2580,98 +2580,6 @@ paths:
         default:
           $ref: '#/components/responses/HttpError'
 
-  /v1/undo/rows:
-    post:
-      tags: [History]
-      operationId: postUndoRows
-      x-permission: database_admin
-      summary: Reverse changes that were read from a backup
-      description: |
-        What `quorate undo --from` sends for tables without a history. The body has the changes to reverse, as blocks of the
-        history, each after its length in four bytes, little-endian. An update that changes nothing shows a parent as it was
-        before, to be compared with the row that has its key now. The rest is as for `POST /v1/undo`.
-      parameters:
-        - name: dry_run
-          in: query
-          description: Change nothing, and tell what would happen.
-          schema:
-            type: boolean
-        - name: skip_conflicts
-          in: query
-          description: Leave the rows that have changed since as they are, and restore the others.
-          schema:
-            type: boolean
-        - name: trust_keys
-          in: query
-          description: Where it is uncertain which row a reference meant, take the row that has the key.
-          schema:
-            type: boolean
-        - $ref: '#/components/parameters/IdempotencyKey'
-        - $ref: '#/components/parameters/Integers'
-        - $ref: '#/components/parameters/RequestId'
-      requestBody:
-        required: true
-        content:
-          application/octet-stream:
-            schema:
-              type: string
-              format: binary
-      responses:
-        '200':
-          description: What was changed, or would be.
-          headers:
-            Quorate-Index:
-              $ref: '#/components/headers/QuorateIndex'
-            X-Request-Id:
-              $ref: '#/components/headers/XRequestId'
-          content:
-            application/json:
-              schema:
-                $ref: '#/components/schemas/UndoResult'
-              example:
-                transaction_id: 7f3c9a52-19
-                index: 4712
-                dry_run: false
-                undone: null
-                tables:
-                  - {table: account, inserted: 1, updated: 0, deleted: 0}
-                changes:
-                  - {table: account, op: insert, key: {id: 1}, before: null, after: {id: 1, owner: Ada, balance: 70}}
-                changes_total: 1
-                conflicts: []
-                conflicts_total: 0
-                unrecorded_tables: []
-        '400':
-          $ref: '#/components/responses/BadRequest'
-        '401':
-          $ref: '#/components/responses/Unauthenticated'
-        '403':
-          $ref: '#/components/responses/NotPermitted'
-        '404':
-          $ref: '#/components/responses/NotFound'
-        '409':
-          $ref: '#/components/responses/UndoRefused'
-        '410':
-          $ref: '#/components/responses/HistoryGone'
-        '413':
-          $ref: '#/components/responses/TooLarge'
-        '415':
-          $ref: '#/components/responses/UnsupportedMediaType'
-        '422':
-          $ref: '#/components/responses/SqlRefused'
-        '429':
-          $ref: '#/components/responses/Overloaded'
-        '500':
-          $ref: '#/components/responses/ServerError'
-        '501':
-          $ref: '#/components/responses/NotSupported'
-        '503':
-          $ref: '#/components/responses/Unavailable'
-        '507':
-          $ref: '#/components/responses/DiskFull'
-        default:
-          $ref: '#/components/responses/HttpError'
-
   /v1/webhooks:
     get:
       tags: [History]
@@ -5961,18 +5869,6 @@ paths:
           schema:
             type: integer
             minimum: 0
-        - name: reverse_sql
-          in: query
-          description: Instead of rows, send SQL that reverses the difference. Requires `table`.
-          schema:
-            type: boolean
-            default: false
-        - name: fire_triggers
-          in: query
-          description: With `reverse_sql`, accept that the tables' triggers fire.
-          schema:
-            type: boolean
-            default: false
         - name: undo_sql
           in: query
           description: |
@@ -8386,8 +8282,7 @@ components:
           $ref: '#/components/schemas/Timeout'
     UndoneTransaction:
       type: object
-      nullable: true
-      description: The transaction that is undone; null for `POST /v1/undo/rows`.
+      description: The transaction that is undone.
       required: [transaction_id, index, time]
       properties:
         transaction_id:

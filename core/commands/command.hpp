@@ -32,8 +32,8 @@ struct UnreadableCommand {
 
 // A struct, so that transaction.hpp can declare it without including every command.
 struct Command {
-  using Body = std::variant<SettingsCommand, NoteCommand, StageUndoCommand, UndoCommand, PageStep,
-                            volume::VolumeStep, UnreadableCommand>;
+  using Body = std::variant<SettingsCommand, NoteCommand, UndoCommand, PageStep, volume::VolumeStep,
+                            UnreadableCommand>;
   Body body;
 };
 

@@ -9,7 +9,7 @@ namespace quorate {
 namespace {
 
 constexpr std::string_view kReportColumn = "undo_report";
-// These two lists travel as conflicts without a key, which nodes of release 0.3 pass over.
+// These two lists travel as conflicts without a key.
 constexpr std::string_view kStaleTable = "stale_table";
 constexpr std::string_view kUnverifiedTable = "unverified_table";
 

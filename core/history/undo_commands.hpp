@@ -1,7 +1,6 @@
-// The commands that reverse changes to rows, as one new transaction (core/commands/command.hpp).
-// The changes are those of a transaction in the history, or blocks that a client has uploaded.
+// The command that reverses a transaction of the history, as a new one (core/commands/command.hpp).
 //
-// Errors of their transactions:
+// Errors of its transaction:
 //
 //   not_found            there is no such transaction, or the client may read none of its tables
 //   not_permitted        the client may not write to one of its tables
@@ -44,13 +43,7 @@ struct UndoTarget {
 // Its result is an UndoReport.
 struct UndoCommand {
   UndoOptions options = {};
-  // nullopt: it reverses what earlier steps of its turn have staged.
-  std::optional<UndoTarget> target = {};
-};
-
-// Adds the rows of a block to what the turn will reverse. It writes nothing.
-struct StageUndoCommand {
-  std::string block = {};
+  UndoTarget target = {};
 };
 
 struct UndoReport {
@@ -73,7 +66,7 @@ struct UndoReport {
     std::string key;
   };
 
-  // Of the transaction that is undone. The index is 0 for staged rows.
+  // Of the transaction that is undone.
   std::uint64_t index = 0;
   std::int64_t time_us = 0;
   std::string user = {};

@@ -49,34 +49,22 @@ DecodedCommand read_note_command(std::vector<Value>& arguments) {
   return command;
 }
 
-void spell(auto& out, const StageUndoCommand& command) {
-  out(std::string_view(command.block));
-}
-
-DecodedCommand read_stage_undo_command(std::vector<Value>& arguments) {
-  Blob* const block = argument_at<Blob>(arguments, 0);
-  if (block == nullptr) return std::nullopt;
-  return StageUndoCommand{std::move(block->bytes)};
-}
-
 void spell(auto& out, const UndoCommand& command) {
   Encoder bytes;
   bytes.put(command.options.is_dry_run);
   bytes.put(command.options.skips_conflicts);
-  if (const std::optional<UndoTarget>& target = command.target) {
-    bytes.put(std::string_view(target->transaction_id));
-    bytes.put(target->place.index);
-    bytes.put(target->place.part);
-    bytes.put(target->searched_through);
-    bytes.put(target->is_before_restore);
-    for (const auto& [name, table] : target->definitions.tables) {
-      bytes.put(std::string_view(name));
-      bytes.put(table.count);
-      bytes.put(table.was_gone);
-    }
+  const UndoTarget& target = command.target;
+  bytes.put(std::string_view(target.transaction_id));
+  bytes.put(target.place.index);
+  bytes.put(target.place.part);
+  bytes.put(target.searched_through);
+  bytes.put(target.is_before_restore);
+  for (const auto& [name, table] : target.definitions.tables) {
+    bytes.put(std::string_view(name));
+    bytes.put(table.count);
+    bytes.put(table.was_gone);
   }
   const Value first = Blob{bytes.take()};
-  // A leader of release 0.3 refuses a second argument, and runs every undo without one.
   if (!command.options.trusts_keys) return out(first);
   out(first, Value(std::int64_t{1}));
 }
@@ -88,15 +76,13 @@ DecodedCommand read_undo_command(std::vector<Value>& arguments) {
   UndoCommand command{.options = {.is_dry_run = in.get_bool(),
                                   .skips_conflicts = in.get_bool(),
                                   .trusts_keys = arguments.size() == 2}};
-  if (!in.at_end()) {
-    command.target = {.transaction_id = in.get_string(),
-                      .place = {.index = in.get<std::uint64_t>(), .part = in.get<std::uint32_t>()},
-                      .searched_through = in.get<std::uint64_t>(),
-                      .is_before_restore = in.get_bool()};
-    while (!in.at_end() && !in.failed()) {
-      LaterDefinitions::Table& table = command.target->definitions.tables[in.get_string()];
-      table = {.count = in.get<std::uint64_t>(), .was_gone = in.get_bool()};
-    }
+  command.target = {.transaction_id = in.get_string(),
+                    .place = {.index = in.get<std::uint64_t>(), .part = in.get<std::uint32_t>()},
+                    .searched_through = in.get<std::uint64_t>(),
+                    .is_before_restore = in.get_bool()};
+  while (!in.at_end() && !in.failed()) {
+    LaterDefinitions::Table& table = command.target.definitions.tables[in.get_string()];
+    table = {.count = in.get<std::uint64_t>(), .was_gone = in.get_bool()};
   }
   if (in.failed() || !in.at_end()) return std::nullopt;
   return command;
@@ -140,7 +126,6 @@ struct CommandFormat {
 constexpr auto kCommandFormats = std::to_array<CommandFormat>({
     {"set_history", read_settings_command, UnreadableCommand::Topic::history},
     {"set_history_note", read_note_command, UnreadableCommand::Topic::history},
-    {"stage_undo", read_stage_undo_command},
     {"undo", read_undo_command},
     {"write_pages", read_page_command, UnreadableCommand::Topic::pages},
     {"write_volume", read_volume_command},

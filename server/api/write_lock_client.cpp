@@ -120,7 +120,7 @@ void WriteLockClient::request_if_necessary() {
   if (!is_requested()) request(random_number() | 1U);
 }
 
-bool WriteLockClient::start_over(Error& error, std::string_view work) {
+bool WriteLockClient::start_over(Error& error) {
   if (!must_reopen(error)) return false;
   if (attempts_ < kMostLockAttempts) {
     ++attempts_;
@@ -128,8 +128,7 @@ bool WriteLockClient::start_over(Error& error, std::string_view work) {
     return true;
   }
   error = {.code = ErrorCode::node_unavailable,
-           .message = "The " + std::string(work) + " was interrupted " +
-                      std::to_string(kMostLockAttempts) +
+           .message = "The script was interrupted " + std::to_string(kMostLockAttempts) +
                       " times, by a change of leader or by others who waited to write."};
   return false;
 }

@@ -9,7 +9,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
-#include <string_view>
 
 #include "core/cluster/cluster_config.hpp"
 #include "core/coordinator/database.hpp"
@@ -73,8 +72,8 @@ class WriteLockClient {
   // Sends the last step, which commits. Requests the lock if necessary.
   boost::asio::awaitable<Result<WriteReceipt>> commit(Transaction step, Deadline deadline);
   // Returns true if the work must start over after this error, under a new id. After too many
-  // attempts, returns false and replaces the error with node_unavailable, which names the `work`.
-  bool start_over(Error& error, std::string_view work);
+  // attempts, returns false and replaces the error with node_unavailable.
+  bool start_over(Error& error);
 
  private:
   void request_if_necessary();

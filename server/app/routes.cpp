@@ -87,8 +87,6 @@ std::span<const Route> api_routes() {
       {HttpMethod::post, "/v1/live", post_live, RouteBody::json, Permission::user},
       {HttpMethod::get, "/v1/shape", get_shape, RouteBody::none, Permission::user},
       {HttpMethod::post, "/v1/undo", post_undo, RouteBody::json, Permission::user},
-      {HttpMethod::post, "/v1/undo/rows", post_undo_rows, RouteBody::file,
-       Permission::database_admin},
       // A webhook makes the server send requests, so a database's own admin cannot set one.
       {HttpMethod::get, "/v1/webhooks", get_webhooks, RouteBody::none, Permission::admin},
       {HttpMethod::get, "/v1/webhooks/{name}", get_webhook, RouteBody::none, Permission::admin},

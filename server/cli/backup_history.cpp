@@ -13,16 +13,12 @@
 namespace quorate {
 namespace {
 
-void take_summary(const pages::BatchSummary& summary, const std::string& table,
-                  LoggedEntry& entry) {
-  entry.text = describe_summary(summary, table);
-  entry.is_shared = known_transactions(summary) > 1;
-  entry.has_definitions = !summary.definitions.empty();
-  for (const auto& [name, rows] : summary.tables) {
-    if (rows.inserted + rows.changed + rows.deleted != 0) entry.tables.push_back(name);
-    entry.deleted[name] = rows.deleted;
-  }
-}
+// A log entry that has changed something.
+struct LoggedEntry {
+  Index index = 0;
+  std::int64_t time_ms = 0;
+  std::string text = {};
+};
 
 // `changes` has those of the transaction's entries before this one. The text is empty if the entry
 // completes nothing that is to be shown.
@@ -34,7 +30,6 @@ Result<LoggedEntry> done_by(const Entry& entry, const BackedUpDatabase& database
     const auto clock_us = clock_of_restore(*entry.payload);
     if (!clock_us) return fail(clock_us);
     return LoggedEntry{.index = entry.index,
-                       .first = entry.index,
                        .time_ms = *clock_us / 1'000,
                        .text = record->end ? "a restore replaced the whole database" : ""};
   }
@@ -42,15 +37,15 @@ Result<LoggedEntry> done_by(const Entry& entry, const BackedUpDatabase& database
   const auto batch = decode_batch(*entry.payload);
   if (!batch) return fail(batch);
   if (batch->part == 0) changes.clear();
-  LoggedEntry done{
-      .index = entry.index, .first = entry.index - batch->part, .time_ms = batch->clock_us / 1'000};
+  LoggedEntry done{.index = entry.index, .time_ms = batch->clock_us / 1'000};
   if (batch->has_rows) {
     changes += batch->changes;
-    if (batch->is_last) take_summary(summary_of_rows(std::exchange(changes, {})), table, done);
+    if (batch->is_last)
+      done.text = describe_summary(summary_of_rows(std::exchange(changes, {})), table);
   } else if (batch->is_last && !batch->changes.empty()) {
     const Result<pages::BatchSummary> summary = pages::summary_in(batch->changes);
     if (!summary) return fail(summary);
-    if (!database.is_volume) take_summary(*summary, table, done);
+    if (!database.is_volume) done.text = describe_summary(*summary, table);
     if (database.is_volume || is_commit_of_mount(*batch)) {
       done.text = std::string("a commit of ") + (database.is_volume ? "the volume" : "a mount") +
                   "; `quorate db log " + database.name + "` shows what it changed";
@@ -63,7 +58,7 @@ Result<LoggedEntry> done_by(const Entry& entry, const BackedUpDatabase& database
 Result<LoggedEntry> change_of_catalog(const Entry& entry, const BackedUpDatabase& database) {
   const Result<CatalogChange> change = decode_catalog_change(*entry.payload);
   if (!change) return fail(change);
-  LoggedEntry done{.index = entry.index, .first = entry.index, .time_ms = change->clock_ms};
+  LoggedEntry done{.index = entry.index, .time_ms = change->clock_ms};
   if (database.last_index == entry.index - 1)
     done.text = "the database was deleted";
   else if (!change->name.empty() && change->kind != CatalogChange::Kind::drop)
@@ -71,71 +66,38 @@ Result<LoggedEntry> change_of_catalog(const Entry& entry, const BackedUpDatabase
   return done;
 }
 
-// Passes on the entries of the files that are wanted, until `take` returns false. With `database`,
-// only the entries of those that have had this name.
-template <typename IsWanted, typename Take>
-Result<void> read_entries(BackupStore& store, const BackupCatalog& catalog,
-                          const std::string& database, const std::string& table,
-                          const IsWanted& is_wanted, const Take& take) {
+}  // namespace
+
+Result<std::size_t> print_history(BackupStore& store, const BackupCatalog& catalog,
+                                  std::int64_t since_ms, std::int64_t until_ms,
+                                  const std::string& database, const std::string& table,
+                                  std::ostream& out) {
   std::vector<BackupLog> logs;
-  std::ranges::copy_if(catalog.logs, std::back_inserter(logs), is_wanted);
-  if (logs.empty()) return {};
+  std::ranges::copy_if(catalog.logs, std::back_inserter(logs),
+                       [since_ms](const BackupLog& log) { return log.time_ms >= since_ms; });
+  if (logs.empty()) return 0;
   BackupReader reader(store, catalog);
   Result<BackedUpDatabases> databases = list_backed_up_databases(reader, logs.front().first - 1);
   if (!databases) return fail(databases);
   (*databases)[kMainDatabase].name = kMainName;
   // Of a transaction in several entries, in the format that only `main` can have.
   std::string changes;
-  return reader.read(logs, 0, [&](const Entry& entry) -> Result<bool> {
+  std::size_t lines = 0;
+  const Result<void> read = reader.read(logs, 0, [&](const Entry& entry) -> Result<bool> {
     const auto own = databases->find(entry.database);
     if (own == databases->end() || (!database.empty() && own->second.name != database)) return true;
-    Result<LoggedEntry> done = entry.kind == EntryKind::catalog
-                                   ? change_of_catalog(entry, own->second)
-                                   : done_by(entry, own->second, changes, table);
+    const Result<LoggedEntry> done = entry.kind == EntryKind::catalog
+                                         ? change_of_catalog(entry, own->second)
+                                         : done_by(entry, own->second, changes, table);
     if (!done) return fail(done);
-    if (database.empty() && databases->size() > 1) done->database = own->second.name;
-    return take(*done);
+    if (done->time_ms > until_ms) return false;
+    if (done->time_ms < since_ms || done->text.empty()) return true;
+    const bool is_named = database.empty() && databases->size() > 1 && !own->second.name.empty();
+    out << time_text(done->time_ms) << "  index " << done->index << "  "
+        << (is_named ? own->second.name + "  " : "") << on_one_line(done->text) << "\n";
+    ++lines;
+    return true;
   });
-}
-
-}  // namespace
-
-Result<std::vector<LoggedEntry>> find_entries(BackupStore& store, const BackupCatalog& catalog,
-                                              const BackupMoment& moment,
-                                              const std::string& database) {
-  const std::int64_t since_ms = moment.time_ms.value_or(0) / 1'000 * 1'000;
-  const auto is_wanted = [&](const BackupLog& log) {
-    return moment.index ? log.first <= *moment.index && *moment.index <= log.last
-                        : log.time_ms >= since_ms;
-  };
-  std::vector<LoggedEntry> entries;
-  const Result<void> read =
-      read_entries(store, catalog, database, "", is_wanted, [&](const LoggedEntry& done) {
-        if (moment.time_ms && done.time_ms >= since_ms + 1'000) return false;
-        const bool is_it = moment.index ? done.index == *moment.index : done.time_ms >= since_ms;
-        if (is_it && !done.text.empty()) entries.push_back(done);
-        return true;
-      });
-  if (!read) return fail(read);
-  return entries;
-}
-
-Result<std::size_t> print_history(BackupStore& store, const BackupCatalog& catalog,
-                                  std::int64_t since_ms, std::int64_t until_ms,
-                                  const std::string& database, const std::string& table,
-                                  std::ostream& out) {
-  std::size_t lines = 0;
-  const auto is_wanted = [since_ms](const BackupLog& log) { return log.time_ms >= since_ms; };
-  const Result<void> read =
-      read_entries(store, catalog, database, table, is_wanted, [&](const LoggedEntry& done) {
-        if (done.time_ms > until_ms) return false;
-        if (done.time_ms < since_ms || done.text.empty()) return true;
-        out << time_text(done.time_ms) << "  index " << done.index << "  "
-            << (done.database.empty() ? "" : done.database + "  ") << on_one_line(done.text)
-            << "\n";
-        ++lines;
-        return true;
-      });
   if (!read) return fail(read);
   return lines;
 }

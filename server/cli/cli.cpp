@@ -19,6 +19,7 @@
 #include "clients/cli/commands/node_commands.hpp"
 #include "clients/cli/commands/setting_commands.hpp"
 #include "clients/cli/commands/sql_command.hpp"
+#include "clients/cli/commands/undo_command.hpp"
 #include "clients/cli/commands/vacuum_command.hpp"
 #include "clients/cli/status/cluster_table.hpp"
 #include "clients/mount/helper_job.hpp"
@@ -40,7 +41,6 @@
 #include "server/cli/help_files.hpp"
 #include "server/cli/recover_command.hpp"
 #include "server/cli/serve_command.hpp"
-#include "server/cli/undo_command.hpp"
 
 namespace quorate {
 

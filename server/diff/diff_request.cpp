@@ -52,11 +52,9 @@ Result<void> take_diff_parameter(const QueryParameter& given, bool is_log, DiffR
   } else if (name != "integers") {
     if (value != "true" && value != "false")
       return bad_diff_parameter(name, "must be true or false");
-    bool& flag = name == "deleted"         ? wanted.rows.is_only_deleted
-                 : name == "reverse_sql"   ? wanted.is_reversed
-                 : name == "fire_triggers" ? wanted.fires_triggers
-                 : name == "undo_sql"      ? wanted.is_undone
-                                           : wanted.skips_conflicts;
+    bool& flag = name == "deleted"    ? wanted.rows.is_only_deleted
+                 : name == "undo_sql" ? wanted.is_undone
+                                      : wanted.skips_conflicts;
     flag = value == "true";
   }
   return {};
@@ -69,9 +67,8 @@ Result<DiffRequest> decode_diff_request(const HttpRequest& request, DiffRequest:
   const bool is_log = kind == DiffRequest::Kind::log;
   const Result<void> known =
       is_log ? check_query_parameters(request, {"from", "to", "table", "file", "deleted", "limit"})
-             : check_query_parameters(
-                   request, {"from", "to", "table", "file", "deleted", "limit", "integers",
-                             "reverse_sql", "fire_triggers", "undo_sql", "skip_conflicts"});
+             : check_query_parameters(request, {"from", "to", "table", "file", "deleted", "limit",
+                                                "integers", "undo_sql", "skip_conflicts"});
   if (!known) return fail(known);
   const Result<IntegerStyle> integers = integer_style(request);
   if (!integers) return fail(integers);
@@ -85,15 +82,8 @@ Result<DiffRequest> decode_diff_request(const HttpRequest& request, DiffRequest:
     return bad_diff_parameter("file", "requires a volume, and this is a database");
   if (is_log) return wanted;
   if (request.find_query("from") == nullptr) return bad_diff_parameter("from", "is required");
-  if (wanted.is_reversed && wanted.rows.tables.empty())
-    return bad_diff_parameter("reverse_sql", "requires \"table\" for each table to reverse");
-  if (wanted.is_reversed && wanted.limit)
-    return bad_diff_parameter("limit", "does not apply to \"reverse_sql\"");
-  if (wanted.fires_triggers && !wanted.is_reversed)
-    return bad_diff_parameter("fire_triggers", "requires \"reverse_sql\"");
-  if (wanted.is_undone && (wanted.is_reversed || wanted.limit))
-    return bad_diff_parameter(wanted.limit ? "limit" : "reverse_sql",
-                              "does not apply to \"undo_sql\"");
+  if (wanted.is_undone && wanted.limit)
+    return bad_diff_parameter("limit", "does not apply to \"undo_sql\"");
   if (wanted.skips_conflicts && !wanted.is_undone)
     return bad_diff_parameter("skip_conflicts", "requires \"undo_sql\"");
   if (is_volume && wanted.file.empty() && wanted.is_undone)

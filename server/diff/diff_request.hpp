@@ -24,8 +24,6 @@ struct DiffRequest {
   std::string file = {};
   // The last commits of a log, or the first rows of each table in a diff.
   std::optional<std::uint64_t> limit = {};
-  bool is_reversed = false;
-  bool fires_triggers = false;
   bool is_undone = false;
   bool skips_conflicts = false;
   IntegerStyle integers = IntegerStyle::number;

@@ -14,7 +14,6 @@
 #include "engines/sqlite/diff/files/file_differences.hpp"
 #include "engines/sqlite/diff/files/inner_database.hpp"
 #include "engines/sqlite/diff/renumbered_rows.hpp"
-#include "engines/sqlite/diff/reversal/reversal_script.hpp"
 #include "engines/sqlite/diff/undo_sql/undo_script.hpp"
 #include "server/diff/diff_job.hpp"
 #include "server/diff/shared_commits.hpp"
@@ -104,13 +103,11 @@ void write_script_lines(const DiffJob& job, std::string_view sql) {
   }
 }
 
-template <typename Plan>
-void write_plan(const DiffJob& job, const Plan& plan,
-                void (*write_script)(const Plan&, const diff::ScriptSink&)) {
+void write_undo(const DiffJob& job, const diff::UndoPlan& plan) {
   for (const diff::ReversedTable& table : plan.tables)
     write_table_counts(job, *table.difference, table.rows);
   for (const std::string& note : plan.notes) job.write_note(note);
-  write_script(plan, std::bind_front(write_script_lines, std::cref(job)));
+  diff::write_undo_script(plan, std::bind_front(write_script_lines, std::cref(job)));
 }
 
 void compare_page_sources(const DiffJob& job, diff::PageSource& before, diff::PageSource& after,
@@ -127,14 +124,8 @@ void compare_page_sources(const DiffJob& job, diff::PageSource& before, diff::Pa
       throw ThrownError({.code = ErrorCode::not_found,
                          .message = "There is no table " + name + " at either point."});
   }
-  if (wanted.is_reversed) {
-    return write_plan(job, diff::plan_reversal(comparison, wanted.fires_triggers),
-                      diff::write_reversal_script);
-  }
-  if (wanted.is_undone) {
-    return write_plan(job, diff::plan_undo(comparison, wanted.rows.tables, wanted.skips_conflicts),
-                      diff::write_undo_script);
-  }
+  if (wanted.is_undone)
+    return write_undo(job, diff::plan_undo(comparison, wanted.rows.tables, wanted.skips_conflicts));
   write_row_differences(job, comparison);
 }
 

@@ -56,7 +56,7 @@ awaitable<Result<std::optional<WriteReceipt>>> ScriptLoad::advance() {
   if (done && *done) (*done)->result = {};
   if (done) co_return done;
   Error& error = done.error();
-  if (lock_.start_over(error, "script")) {
+  if (lock_.start_over(error)) {
     begin_again();
     co_return std::nullopt;
   }

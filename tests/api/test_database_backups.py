@@ -290,17 +290,3 @@ def test_large_writes_that_overlap_snapshots_and_each_other(make_server: MakeSer
             assert restored_rows(tmp_path / "backups", file_name, ROWS, "--database", name, "--to", point) == rows
     verified = run("backup", "verify", "--from", tmp_path / "backups", "--directory", tmp_path)
     assert verified.returncode == 0 and "2 more databases" in verified.stdout, verified.stderr
-
-
-def test_undo_reads_only_the_entries_of_its_database(make_server: MakeServer, tmp_path: Path) -> None:
-    server = serve(make_server, tmp_path)
-    server.must_write("CREATE TABLE t (a, b)")
-    shop = with_row(server, "shop")
-    index = shop.must_write("DELETE FROM t")["index"]
-    wait_for_backup(server)
-    undo = ("undo", index, "--from", tmp_path / "backups", "--url", server.url)
-    assert run(*undo).returncode == 1
-    assert "without a path" in run(*undo[:-1], f"{server.url}/db/shop").stderr
-    undone = run(*undo, "--database", "shop")
-    assert undone.returncode == 0, undone.stderr
-    assert shop.rows(ROWS) == [[1]] and server.rows(ROWS) == []

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from backups import EVERY, run, wait_for_backup
+from backups import run
 from conftest import Server
 from test_databases import Tenant, create
 
@@ -25,9 +25,9 @@ WAYS = {
 @pytest.fixture(scope="module")
 def main(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
     folder = tmp_path_factory.mktemp("urls")
-    server = Server(folder, "--insecure", "--database-domain", "db.example", "--backup-to", folder / "backup", *EVERY)
+    server = Server(folder, "--insecure", "--database-domain", "db.example")
     try:
-        wait_for_backup(server.start())
+        server.start()
         server.must_write(TABLE)
         create(server, "shop", TABLE)
         yield server
@@ -85,26 +85,6 @@ def proxy(server: Server, prefix: str, headers: dict[str, str], refused: str = "
             yield f"http://127.0.0.1:{relay.server_port}"
         finally:
             relay.shutdown()
-
-
-@pytest.mark.parametrize("way", WAYS)
-def test_undo_does_not_put_the_rows_of_main_elsewhere(main: Server, shop: Server, way: str) -> None:
-    main.must_write("INSERT INTO t VALUES (1, 'main')")
-    index = main.must_write("DELETE FROM t")["index"]
-    wait_for_backup(main)
-    with proxy(main, *WAYS[way]) as url:
-        done = run("undo", index, "--from", main.folder / "backup", "--url", url)
-    assert shop.rows("SELECT v FROM t") == []
-    assert done.returncode == 1 and "--database" in done.stderr, done
-
-
-def test_undo_runs_once_the_database_of_the_host_is_named(main: Server, shop: Server) -> None:
-    shop.must_write("INSERT INTO t VALUES (1, 'shop')")
-    index = shop.must_write("DELETE FROM t")["index"]
-    wait_for_backup(main)
-    with proxy(main, *WAYS["host"]) as url:
-        done = run("undo", index, "--from", main.folder / "backup", "--url", url, "--database", "shop")
-    assert shop.rows("SELECT v FROM t") == [["shop"]], done
 
 
 @pytest.mark.parametrize("way", WAYS)

@@ -56,7 +56,7 @@ class Database:
                        env=environment(QUORATE_TOKEN=ADMIN))
 
     def reversal(self, *words, table="n"):
-        return self.run("db", "diff", self.name, "--from", self.start, "--table", table, "--reverse-sql", *words)
+        return self.run("db", "diff", self.name, "--from", self.start, "--table", table, "--undo-sql", *words)
 
     def execute(self, sql):
         done = self.run("sql", "--database", self.name, text=sql)
@@ -87,7 +87,7 @@ def test_a_mistake_is_listed_shown_and_reversed(server, name):
     assert "has nothing earlier" in notes and "leaves out inserted and changed rows" in notes
     later = database.rows()[3:]
     reversal = database.reversal("--to", index)
-    assert "can be reused" in reversal.stderr
+    assert "deletes the rows that were inserted" in reversal.stderr
     database.execute(reversal.stdout)
     assert database.rows() == [[1, "a"], [2, "b"], [3, "c"], *later]
 
@@ -95,23 +95,18 @@ def test_a_mistake_is_listed_shown_and_reversed(server, name):
 def test_a_conflict_changes_nothing_and_is_named(server, tmp_path):
     database = Database(server, TABLE, CHILD, ROWS)
     database.write(*MISTAKE)
-    strict, firing = database.reversal().stdout, database.reversal("--fire-triggers").stdout
+    script = database.reversal().stdout
     database.run("db", "export", database.name, tmp_path / "export")
-    trigger = "CREATE TRIGGER later BEFORE INSERT ON n BEGIN {}; END".format
     for sql, later, cause in [
-        (strict, "INSERT INTO n VALUES (1, 'other')", "in use again|1"),
-        (strict, "UPDATE n SET v = 'X' WHERE id = 2", "changed or deleted since|2"),
-        (strict, "INSERT INTO n VALUES (9, 'a')", "UNIQUE constraint failed: n.v"),
-        (firing, "INSERT INTO n VALUES (9, 'a')", "UNIQUE constraint failed: n.v"),
-        (strict, "INSERT INTO child VALUES (4)", "would change other rows"),
-        (firing, "INSERT INTO child VALUES (4)", "refers to a row"),
-        (firing, "CREATE TABLE late (v REFERENCES n ON DELETE CASCADE)", "newer foreign key"),
-        (firing, "ALTER TABLE child ADD v REFERENCES n (v) ON UPDATE SET NULL", "newer foreign key"),
-        (strict, "ALTER TABLE n ADD more", "altered since"),
-        (strict, trigger("INSERT INTO child VALUES (3)"), "would change other rows"),
-        (firing, trigger("SELECT RAISE(IGNORE)"), "from getting its earlier rows"),
-        (firing, trigger("SELECT RAISE(FAIL, 'closed')"), "closed"),
-        (strict.replace("(1, 1, 'a')", "(1)"), "", "script is incomplete"),
+        (script, "INSERT INTO n VALUES (1, 'other')", "in use again"),
+        (script, "UPDATE n SET v = 'X' WHERE id = 2", "changed since"),
+        (script, "INSERT INTO n VALUES (9, 'a')", "UNIQUE value"),
+        (script, "INSERT INTO child VALUES (4)", "refers to"),
+        (script, "CREATE TABLE late (v REFERENCES n ON DELETE CASCADE)", "newer foreign key"),
+        (script, "ALTER TABLE child ADD v REFERENCES n (v) ON UPDATE SET NULL", "newer foreign key"),
+        (script, "ALTER TABLE n ADD more", "altered since"),
+        (script, "CREATE TRIGGER later BEFORE INSERT ON n BEGIN SELECT RAISE(IGNORE); END", "trigger"),
+        (script.replace("(1, 1, 'a')", "(1)"), "", "script is incomplete"),
     ]:
         path = tmp_path / "copy"
         path.write_bytes((tmp_path / "export").read_bytes())
@@ -153,52 +148,14 @@ def test_a_diff_warns_of_rows_that_a_vacuum_has_renumbered(server):
 
 def test_what_is_uncertain_is_refused(server):
     database = Database(server, TABLE, CHILD, ROWS, "INSERT INTO child VALUES (1), (3)", "CREATE TABLE gone (v)",
-                        "CREATE TABLE altered (v)", "CREATE VIRTUAL TABLE words USING fts5 (v)",
-                        "CREATE TRIGGER indexing AFTER INSERT ON n BEGIN INSERT INTO words VALUES (NEW.v); END")
+                        "CREATE TABLE altered (v)")
     database.write(*MISTAKE, "INSERT INTO child VALUES (4), (4)", "DROP TABLE gone", "ALTER TABLE altered ADD w")
     assert [line["name"] for line in database.lines(f"diff?from={database.start}", "schema")] == ["altered", "gone"]
-    for table, cause in {"n": "(indexing). To let them, add --fire-triggers", "gone": "dropped", "altered": "columns",
-                         "words": "virtual table", "absent": "no table"}.items():
+    for table, cause in {"altered": "columns", "absent": "no table"}.items():
         done = database.reversal(table=table)
         assert (done.returncode, done.stdout) == (1, "") and cause in done.stderr
-    database.execute(database.reversal("--fire-triggers", "--table", "child").stdout)
-    assert database.rows("SELECT * FROM child, words('a') ORDER BY 1") == [[1, "a"], [3, "a"]]
-
-
-def test_the_tables_that_triggers_would_write_are_named(server):
-    database = Database(
-        server, TABLE, ROWS, 'CREATE TABLE "the stock" (n)', "CREATE TABLE log (n UNIQUE)", "CREATE TABLE idle (n)",
-        "CREATE TRIGGER sold AFTER INSERT ON n BEGIN "
-        'UPDATE OR FAIL "the stock" SET n = n - (SELECT 1 FROM idle); END',
-        "CREATE TRIGGER unsold AFTER DELETE ON n BEGIN DELETE FROM idle; END",
-        'CREATE TRIGGER logged AFTER UPDATE OF n ON "the stock" BEGIN '
-        "INSERT INTO log VALUES (1) ON CONFLICT DO UPDATE SET n = 2; DELETE FROM log; END")
-    database.write("DELETE FROM n")
-    for words in [], ["--fire-triggers"]:
-        assert "They may write to log, the stock. " in database.reversal(*words).stderr
-
-
-def test_an_index_that_the_application_fills_is_named(server):
-    database = Database(server, TABLE, ROWS, "CREATE VIRTUAL TABLE search USING fts5 (v, content = n)")
-    database.write("DELETE FROM n")
-    assert "No trigger fills the full-text index search" in database.reversal().stderr
-
-
-def test_triggers_see_the_parents_and_count_no_child_twice(server):
-    database = Database(
-        server, "CREATE TABLE users (id INTEGER PRIMARY KEY, name, notes)", "CREATE TABLE seen (name)",
-        "CREATE TABLE n (id INTEGER PRIMARY KEY, user REFERENCES users ON DELETE CASCADE, reply REFERENCES n)",
-        "CREATE TRIGGER added AFTER INSERT ON n BEGIN INSERT INTO seen SELECT name FROM users WHERE id = NEW.user; "
-        "UPDATE users SET notes = notes + 1 WHERE id = NEW.user; END",
-        "INSERT INTO users VALUES (1, 'ada', 0)", "INSERT INTO n VALUES (1, 1, NULL), (2, 1, 1)")
-    database.write("DELETE FROM users", "DELETE FROM seen")
-    database.execute(database.reversal("--fire-triggers", "--table", "users").stdout)
-    assert database.rows("SELECT seen.name, notes FROM seen, users") == [["ada", 2], ["ada", 2]]
-
-    database.start = database.write("UPDATE n SET reply = 2")
-    database.write("DELETE FROM n")
-    refused = database.run("sql", "--database", database.name, text=database.reversal("--fire-triggers").stdout)
-    assert 'its parent in "n" is missing' in refused.stderr and database.rows() == []
+    database.execute(database.reversal("--table", "child").stdout)
+    assert database.rows("SELECT * FROM child") == [[1], [3]] and database.rows() == [[1, "a"], [2, "b"], [3, "c"]]
 
 
 @pytest.mark.parametrize("actions", [["SET NULL"], ["SET DEFAULT"], ["CASCADE"], ["CASCADE", "SET NULL"]])
@@ -209,17 +166,16 @@ def test_no_later_child_loses_its_parent(server, actions):
         for child, parent, action in chain))
     database.write("UPDATE n SET v = 'x' WHERE id = 2", "UPDATE n SET other = 1",
                    *(f"INSERT INTO {child} VALUES ('a'), ('x')" for child, _, _ in chain))
-    sql = database.reversal("--fire-triggers").stdout
-    if actions != ["CASCADE"]:
-        assert "would be changed" in database.run("sql", "--database", database.name, text=sql).stderr
-        database.write(*(f"DELETE FROM {child} WHERE v = 'x'" for child, _, _ in reversed(chain)))
+    sql = database.reversal().stdout
+    assert "Nothing was reversed" in database.run("sql", "--database", database.name, text=sql).stderr
+    database.write(*(f"DELETE FROM {child} WHERE v = 'x'" for child, _, _ in reversed(chain)))
     database.execute(sql)
-    assert database.rows("SELECT v FROM c ORDER BY v") == ([["a"], ["b"]] if actions == ["CASCADE"] else [["a"]])
+    assert database.rows("SELECT v FROM c") == [["a"]] and database.rows("SELECT v FROM n WHERE id = 2") == [["b"]]
 
 
 @pytest.mark.parametrize(("steps", "result"), [
     (["DELETE FROM n WHERE v = 'a'", "VACUUM"], None),
-    (["DELETE FROM n WHERE v = 'a'", "VACUUM", "INSERT INTO n VALUES ('e'), ('f')"], None),
+    (["DELETE FROM n WHERE v = 'a'", "VACUUM", "INSERT INTO n VALUES ('e'), ('f')"], "bcdef"),
     (["VACUUM"], None),
     (["DELETE FROM n WHERE v > 'b'", "VACUUM"], "abcd"),
     (["DELETE FROM n WHERE v = 'a'", "UPDATE n SET v = 'x' WHERE v = 'b'", "CREATE TABLE more (v)"], "acdx"),
@@ -232,9 +188,9 @@ def test_renumbered_rows_are_not_taken_for_deleted_ones(server, steps, result):
     reversal = database.reversal("--deleted")
     if result is None:
         assert (reversal.returncode, reversal.stdout) == (1, "") and "renumbered" in reversal.stderr
-        reversal = database.reversal()
-    database.execute(reversal.stdout)
-    assert database.rows("SELECT v FROM n ORDER BY v") == [[v] for v in result or "abcd"]
+    else:
+        database.execute(reversal.stdout)
+        assert database.rows("SELECT v FROM n ORDER BY v") == [[v] for v in result]
 
 
 @pytest.mark.parametrize("mistake", ["DELETE FROM n WHERE v = 'b'", "INSERT INTO n VALUES ('x')"])
@@ -289,7 +245,7 @@ def test_only_its_admin_sees_a_database_and_never_a_former_one(server):
     assert database.get(f"diff?from={former.start}", admin).status_code == 404
     assert "secret" not in database.get(f"log?to={former.start}", admin).text
     for query in ("", "from=yesterday", "from=999999", "from=1&to=2999-01-01T00:00:00Z", "from=1&file=a",
-                  "from=1&reverse_sql=true", "from=1&limit=-1", "from=1&from=2"):
+                  "from=1&limit=-1", "from=1&from=2"):
         assert database.get(f"diff?{query}").status_code == 400, query
 
 

@@ -48,8 +48,7 @@ def test_settings(db: Server) -> None:
 @pytest.mark.parametrize(("arguments", "status", "words"), [
     ("history on", 1, "--all"), ("history on nothing", 1, "no table"), ("history off orders", 1, "has no history"),
     ("history keep --time 7", 2, "such as 7d"), ("history list --limit 0", 2, "--limit"), ("changes", 1, "history"),
-    ("changes open", 2, "status=eq.open"), ("undo", 2, "required"), ("undo x --table t", 2, "--from"),
-    ("undo x", 1, "history")])
+    ("changes open", 2, "status=eq.open"), ("undo", 2, "required"), ("undo x", 1, "history")])
 def test_mistakes(db: Server, arguments: str, status: int, words: str) -> None:
     done = run(*arguments.split(), "--url", db.url)
     assert done.returncode == status and words in done.stderr, done

@@ -136,13 +136,6 @@ def test_a_command_that_reads_a_backup(tmp_path, command):
     assert f"{tmp_path}/chosen" in refusal(tmp_path, command, place, {"--from": ignored["--from"]})
 
 
-def test_undo_from_a_backup(tmp_path, server):
-    options = {"--url": server.url, "--from": tmp_path}
-    ignored = {"--backup-key-file": "ignored.key"}
-    assert "chosen.key" in refusal(tmp_path, "undo", options | {"--backup-key-file": "chosen.key"}, ignored)
-    assert "ignored.key" in refusal(tmp_path, "undo", options, ignored)
-
-
 @pytest.mark.parametrize("command", [name for name in LEAVES if "--config" in TREE[name]
                                      and "--service" not in TREE[name]])
 def test_a_command_that_takes_settings(tmp_path, command):

@@ -292,7 +292,6 @@ def test_rights(make_server: Any) -> None:
     assert undo(server, mixed, dry_run=True).status_code == 403
     response = undo(server, own, skip_conflicts=True)
     assert conflicts_in(response.json()) == [("p", 1, "referenced")] and "secret" not in response.text
-    assert server.post_raw("/v1/undo/rows", b"", "application/octet-stream").status_code == 403
 
 
 def test_a_large_cascade_comes_back_while_others_write(db: Server) -> None:

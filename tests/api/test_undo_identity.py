@@ -5,7 +5,6 @@ from typing import Any
 import pytest
 
 from conftest import Server
-from test_undo_parents import backed_up, from_backup  # noqa: F401
 from undoing import conflicts_in, drop_all, must_undo, record_all, refusal, write
 
 SCHEMA = ["CREATE TABLE cust (id INTEGER PRIMARY KEY, name)",
@@ -91,16 +90,6 @@ def test_a_row_from_the_undo_of_an_older_transaction_is_not_known_by_its_values(
     assert db.rows(BOUGHT) == [["Bob", "pills"]]
 
 
-def test_a_row_from_the_undo_of_a_backup_is_not_known_by_its_values(backed_up: Server) -> None:  # noqa: F811
-    drop_all(backed_up)
-    write(record_all(backed_up), *SCHEMA, *BOB, PILLS)
-    older, later = two_orders_that_end_alike(backed_up)
-    assert from_backup(backed_up, older["index"]).returncode == 0
-    report = must_undo(backed_up, later, skip_conflicts=True)
-    assert backed_up.rows(BOUGHT) == [["Bob", None]]
-    assert conflicts_in(report) == [("item", 1, "uncertain"), ("ord", 1, "key_taken")]
-
-
 def test_the_undo_of_an_older_update_keeps_the_row(db: Server) -> None:
     no_bob = write(db, NOBODY)
     write(db, "INSERT INTO cust VALUES (1, 'Eve')")
@@ -179,18 +168,6 @@ def test_a_renamed_parent_is_named_as_a_cause(db: Server) -> None:
     write(db, "ALTER TABLE ord RENAME TO away")
     write(db, "ALTER TABLE away RENAME TO ord")
     assert "that it refers to was renamed" in refusal(db, item)["detail"]
-
-
-@pytest.mark.parametrize("case", ["cascade", "grandparent replaced", "all entered again"])
-def test_nothing_from_a_backup_passes_to_a_lookalike(backed_up: Server, case: str) -> None:  # noqa: F811
-    mistake, since, conflicts, bought = CASES[case]
-    drop_all(backed_up)
-    write(backed_up, *SCHEMA, *BOB, PILLS)
-    index = backed_up.must_write(*mistake)["index"]
-    write(backed_up, *since)
-    done = from_backup(backed_up, index, "--skip-conflicts")
-    assert done.returncode == 0 and backed_up.rows(BOUGHT) == [bought], done
-    assert ("in conflict" in done.stdout) == bool(conflicts), done
 
 
 def test_a_second_undo_does_not_duplicate_rows_that_have_moved(db: Server) -> None:

@@ -1,16 +1,14 @@
 """An undo knows which row a reference meant, and names what it leaves out of date."""
 
-import subprocess
-from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 import pytest
 import requests
 
-from backups import EVERY, run, wait_for_backup
+from backups import run
 from conftest import Server
-from undoing import conflicts_in, contents, drop_all, must_undo, record_all, refusal, undo, write
+from undoing import conflicts_in, drop_all, must_undo, record_all, refusal, undo, write
 
 PERSON = "CREATE TABLE person (id INTEGER PRIMARY KEY, name TEXT)"
 PEOPLE = "INSERT INTO person VALUES (1, 'Ann'), (2, 'Bob')"
@@ -296,44 +294,3 @@ def test_the_command_prints_no_control_characters(db: Server) -> None:
     for done in runs:
         printed = done.stdout + done.stderr
         assert "t\ufffd[2J⏎x" in printed and printed.replace("\n", "").isprintable(), done
-
-
-@pytest.fixture(scope="module")
-def backed_up(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Server]:
-    folder = tmp_path_factory.mktemp("backed_up")
-    server = Server(folder, "--backup-to", folder / "backup", *EVERY).start()
-    wait_for_backup(server)
-    yield server
-    assert server.stop() == 0, server.log()
-
-
-def from_backup(server: Server, index: int, *flags: str) -> subprocess.CompletedProcess[str]:
-    wait_for_backup(server)
-    return run("undo", index, *flags, "--from", server.folder / "backup", "--url", server.url,
-               "--directory", server.folder)
-
-
-@pytest.mark.parametrize("case", [
-    "cascade", "a new key", "two transactions", "swapped later", "entered again", "replaced",
-    "replaced by one who stays", "replaced by one with a later child", "swapped, with a later child"])
-def test_no_card_from_a_backup_gets_another_owner(backed_up: Server, case: str) -> None:
-    action, mistake, since, conflicts, owners = CASES[case]
-    drop_all(backed_up)
-    write(backed_up, *shop(action))
-    index = backed_up.must_write(*mistake)["index"]
-    for statement in since:
-        write(backed_up, statement)
-    done = from_backup(backed_up, index, "--skip-conflicts")
-    assert done.returncode == 0 and dict(backed_up.rows(OWNERS)) == owners, done
-    assert ("in conflict" in done.stdout) == bool(conflicts) and "Check" not in done.stdout, done
-
-
-def test_a_backup_cannot_tell_a_changed_parent_from_another(backed_up: Server) -> None:
-    drop_all(backed_up)
-    write(backed_up, *shop())
-    cards = contents(backed_up, "card")
-    index = backed_up.must_write("DELETE FROM card")["index"]
-    write(backed_up, "ALTER TABLE person ADD COLUMN note", "UPDATE person SET name = 'Rob' WHERE id = 2")
-    refused = from_backup(backed_up, index)
-    assert refused.returncode == 1 and "uncertain" in refused.stdout and "conflict: 1." in refused.stderr, refused
-    assert from_backup(backed_up, index, "--trust-keys").returncode == 0 and contents(backed_up, "card") == cards

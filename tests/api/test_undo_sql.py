@@ -6,6 +6,8 @@ import subprocess
 
 import pytest
 from test_diff import Database, folder, server, shell  # noqa: F401
+from test_undo_parents import CASES, OWNERS
+from test_undo_parents import shop as cards
 
 SHOP = [
     "CREATE TABLE item (id INTEGER PRIMARY KEY, stock)",
@@ -73,6 +75,28 @@ def test_a_partial_reversal_lists_changed_cells_and_reused_keys(create):
     left = [line for line in done.stdout.splitlines() if "Left:" in line]
     assert len(left) == 2 and "b@x" in done.stdout and "The rest is reversed" in done.stdout
     assert club.rows("SELECT mail FROM member") == [["a@x"], ["new@x"], ["d@x"]]
+
+
+def undo_for_cards(create, case):
+    """Returns the cards' owners afterwards, and what the script has printed."""
+    action, mistake, since, _, _ = CASES[case]
+    people = create(*cards(action))
+    index = people.write(*mistake)
+    for statement in since:
+        people.write(statement)
+    done = run_in(people, undo(people, "--to", index, "--skip-conflicts").stdout)
+    assert done.returncode == 0, done.stderr
+    return dict(people.rows(OWNERS)), done.stdout
+
+
+@pytest.mark.parametrize("case", ["cascade", "set null", "set default", "replaced", "swapped under their children"])
+def test_no_card_passes_to_a_row_that_has_the_key_of_a_reversed_parent(create, case):
+    assert undo_for_cards(create, case)[0] == CASES[case][-1]
+
+
+@pytest.mark.parametrize("case", ["two transactions", "replaced later"])
+def test_a_parent_whose_key_may_have_been_reused_since_is_named(create, case):
+    assert 'Note: the last row of "person"' in undo_for_cards(create, case)[1].replace('""', '"')
 
 
 def test_a_table_whose_values_triggers_compute_from_the_mistaken_rows_is_named(create):
@@ -224,12 +248,11 @@ def test_what_cannot_be_reversed_is_refused_or_left(create):
     assert refused.stdout == "" and "member" in refused.stderr and "--skip-conflicts" in refused.stderr
     assert "Left:" in run_in(club, undo(club, "--skip-conflicts").stdout).stdout
     assert club.rows("SELECT count(*) FROM sale") == [[2]]
-    for options in ("skip_conflicts=true", "undo_sql=true&fire_triggers=true", "undo_sql=true&limit=1",
-                    "undo_sql=true&reverse_sql=true&table=sale"):
+    for options in ("skip_conflicts=true", "undo_sql=true&limit=1"):
         assert club.get(f"diff?from={club.start}&{options}").status_code == 400, options
 
 
-def test_a_commit_of_several_transactions_is_undone_only_if_it_is_narrowed(create, server, folder):  # noqa: F811
+def test_a_commit_of_several_transactions_is_undone_only_if_it_is_narrowed(create, server):  # noqa: F811
     club = create(*MEMBERS, "CREATE TABLE visit (n)")
     lines = [{"statements": [{"sql": sql}]} for sql in ("DELETE FROM member", *["INSERT INTO visit VALUES (1)"] * 9)]
     for _ in range(20):
@@ -242,8 +265,6 @@ def test_a_commit_of_several_transactions_is_undone_only_if_it_is_narrowed(creat
     words = ("db", "diff", club.name, "--from", first - 1, "--to", first, "--undo-sql")
     whole = club.run(*words)
     assert whole.returncode != 0 and "several clients" in whole.stderr and not whole.stdout
-    whole = club.run("undo", first, "--database", club.name, "--from", folder / "backup")
-    assert whole.returncode != 0 and "several clients" in whole.stderr
     visits = club.rows("SELECT count(*) FROM visit")
     club.execute(club.run(*words, "--table", "member").stdout)
     assert club.rows("SELECT count(*) FROM member") == [[3]] and club.rows("SELECT count(*) FROM visit") == visits

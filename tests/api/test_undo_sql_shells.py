@@ -53,12 +53,11 @@ def test_a_full_text_table_comes_back(create, tmp_path, module, mistake):  # noq
     assert rows(path, FOUND) == [(1,), (2,), (3,)]
 
 
-@pytest.mark.parametrize("way", [["--undo-sql"], ["--reverse-sql", "--fire-triggers", "--table", "member"]])
-def test_triggers_write_to_an_r_tree(create, tmp_path, way):  # noqa: F811
+def test_triggers_write_to_an_r_tree(create, tmp_path):  # noqa: F811
     club = create(MEMBERS[0], *R_TREE, MEMBERS[1])
     club.write("DELETE FROM member WHERE id < 3")
     path = exported(club, tmp_path / "copy")
-    run_strictly(path, club.run("db", "diff", club.name, "--from", club.start, *way))
+    run_strictly(path, undo(club))
     assert rows(path, "SELECT id FROM search JOIN member USING (id) ORDER BY id") == [(1,), (2,), (3,)]
 
 

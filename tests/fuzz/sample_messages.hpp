@@ -82,11 +82,11 @@ inline UndoCommand sample_undo_command() {
 
 inline Transaction sample_commands() {
   return {.id = "t-2",
-          .statements = {
-              command_statement(sample_settings_command()),
-              command_statement(NoteCommand{"k", "v"}), command_statement(StageUndoCommand{"rows"}),
-              command_statement(sample_undo_command()), command_statement(sample_page_step()),
-              command_statement(UnreadableCommand{.name = "later"})}};
+          .statements = {command_statement(sample_settings_command()),
+                         command_statement(NoteCommand{"k", "v"}),
+                         command_statement(sample_undo_command()),
+                         command_statement(sample_page_step()),
+                         command_statement(UnreadableCommand{.name = "later"})}};
 }
 
 inline Error sample_error() {

@@ -14,7 +14,7 @@ import sys
 import pytest
 import random_rows
 from diffs import Place, backed_up_node
-from random_rows import TABLES, connect, exact, quoted, read_rows
+from random_rows import connect, exact, quoted, read_rows
 from volumes import PATIENCE_S
 
 SEEDS = range(int(os.environ.get("QUORATE_TEST_DIFF_SEEDS", "4")))
@@ -60,8 +60,11 @@ def check_diff(place, earlier, later):
 
 
 def check_reversal(place, earlier, later, copy, chance):
-    sql = place.run("diff", *place.file, "--from", earlier[0], "--to", later[0], "--reverse-sql",
-                    *(f"--table={table}" for table in TABLES)).stdout
+    done = place.run("diff", *place.file, "--from", earlier[0], "--to", later[0], "--undo-sql", check=False)
+    if done.returncode != 0:
+        assert "may have renumbered its rows" in done.stderr and not done.stdout
+        return
+    sql = done.stdout
     assert sql.replace("\n", "").isprintable()
 
     def check_refused(database):
@@ -73,7 +76,7 @@ def check_reversal(place, earlier, later, copy, chance):
     with contextlib.closing(connect(copy)) as database, contextlib.closing(connect(f"{copy}-2")) as written:
         database.backup(written)
         table = chance.choice([table for table, _, now in differences(earlier[1], later[1]) if now is not None])
-        written.execute(f"UPDATE {quoted(table)} SET {chance.choice('abc')} = randomblob(9)")
+        written.execute(f"UPDATE {quoted(table)} SET a = randomblob(9), b = randomblob(9), c = randomblob(9)")
         check_refused(written)
         database.executescript(sql)
         assert read_rows(database) == earlier[1]

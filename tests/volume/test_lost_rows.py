@@ -60,7 +60,7 @@ def test_deleted_rows_come_back_in_four_commands(node, tmp_path, kind, database)
         assert f"{suggested}\n" in place.run("log", "--deleted").stderr
         shown = typed(f"{diff} --limit 3")
         assert shown.startswith('orders: 500 deleted\n\norders\n- id=1 customer="customer 1" total=0.25\n')
-        typed(f"{diff} --table orders --deleted --reverse-sql > back.sql")
+        typed(f"{diff} --table orders --deleted --undo-sql > back.sql")
         place.sqlite(WRITES)
         typed(f"sqlite3 {place.path.relative_to(tmp_path)} < back.sql")
 
@@ -70,8 +70,6 @@ def test_deleted_rows_come_back_in_four_commands(node, tmp_path, kind, database)
     backup = ["--from", node.folder / "backup", "--database", database]
     listed = quorate(node, "backup", "log", *backup, "--table", "orders").stdout
     assert re.search(f"index {index} .*`quorate db log {database}`", listed)
-    if kind == "mount":
-        assert "--reverse-sql" in quorate(node, "undo", index, *backup, check=False).stderr
 
 
 @pytest.mark.parametrize("mode", ["wal", "delete"])
@@ -127,7 +125,7 @@ def test_a_commit_of_many_entries_is_listed_whole(node, tmp_path, name):
     start = ["--from", commit["index"] - 1]
     assert place.lines("log", *start) == [commit]
     assert place.lines("diff", *start)[-1]["after"] == [1, {"omitted_bytes": 9_000_000}]
-    assert "8 MiB" in place.run("diff", *start, "--table", "t", "--reverse-sql", check=False).stderr
+    assert "8 MiB" in place.run("diff", *start, "--table", "t", "--undo-sql", check=False).stderr
 
 
 def test_lost_files_are_found_and_exported(volume, tmp_path):

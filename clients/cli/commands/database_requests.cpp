@@ -17,7 +17,7 @@ JsonTree point_in_time(const std::string& text) {
 
 // Each term has a character that the name of a database cannot have.
 std::string in_terms_of_commands(const Error& error) {
-  constexpr std::array<std::pair<std::string_view, std::string_view>, 14> kTerms{
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 12> kTerms{
       {{"GET /v1/databases", "`quorate db list`"},
        {"\"at\":", "--at"},
        {"\"at\"", "--at"},
@@ -26,8 +26,6 @@ std::string in_terms_of_commands(const Error& error) {
        {"\"table\"", "--table"},
        {"\"file\"", "--file"},
        {"\"limit\"", "--limit"},
-       {"\"reverse_sql\"", "--reverse-sql"},
-       {"\"fire_triggers\"", "--fire-triggers"},
        {"\"undo_sql\"", "--undo-sql"},
        {"\"skip_conflicts\"", "--skip-conflicts"},
        {"/at must", "--at must"},

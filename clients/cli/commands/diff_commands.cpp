@@ -67,7 +67,7 @@ Result<void> print_log_or_diff(DiffFlags& flags, bool is_log) {
     return fail(found);
   flags.server.options.database = flags.name;
   using Format = DiffPrinter::Format;
-  const bool is_sql = flags.switches["reverse_sql"] || flags.switches["undo_sql"];
+  const bool is_sql = flags.switches["undo_sql"];
   DiffPrinter printer(is_sql ? Format::sql : flags.format == "json" ? Format::json : Format::text);
   std::optional<Result<void>> outcome;
   std::string line;
@@ -165,13 +165,6 @@ void add_diff_commands(CLI::App& group, std::function<int()>& chosen) {
   compare.add_flag("--skip-conflicts", flags->switches["skip_conflicts"],
                    "With --undo-sql: reverse what has no conflict, and list the rest. Otherwise, a "
                    "conflict changes nothing.");
-  compare
-      .add_flag("--reverse-sql", flags->switches["reverse_sql"],
-                "Print SQL that gives each --table its earlier rows as a whole. It never changes "
-                "the schema, so it refuses triggers, dropped tables and rows with later edits.")
-      ->excludes("--format");
-  compare.add_flag("--fire-triggers", flags->switches["fire_triggers"],
-                   "With --reverse-sql: accept that the tables' triggers fire.");
 }
 
 }  // namespace quorate

@@ -68,13 +68,12 @@ std::string counts_text(const JsonTree& tables) {
 }
 
 void print_undo_changes(const JsonTree& report, std::ostream& out) {
-  if (const JsonTree& undone = report.at("undone"); undone.is_object()) {
-    const JsonTree user = undone.value("user", JsonTree());
-    out << on_one_line("Transaction " + undone.value("transaction_id", "") + " of " +
-                       undone.value("time", "") + ", index " + to_text(undone.at("index")) +
-                       (user.is_string() ? ", by " + user.get<std::string>() : ""))
-        << "\n";
-  }
+  const JsonTree& undone = report.at("undone");
+  const JsonTree user = undone.value("user", JsonTree());
+  out << on_one_line("Transaction " + undone.value("transaction_id", "") + " of " +
+                     undone.value("time", "") + ", index " + to_text(undone.at("index")) +
+                     (user.is_string() ? ", by " + user.get<std::string>() : ""))
+      << "\n";
   TextTable table{.columns = {"undo", "table", "key", "values"}, .rows = {}};
   for (const JsonTree& change : report.at("changes")) {
     table.rows.push_back({{change.value("op", "")},

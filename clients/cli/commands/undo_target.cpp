@@ -21,7 +21,7 @@ Result<std::string> describe_index(ApiClient& server, std::uint64_t index) {
   if (!history) return fail(history);
   if (const auto latest = history->value("index", std::uint64_t{0}); index > latest)
     return fmt::format("The latest index is {}.{}", latest, kWhereIdsAre);
-  const std::string from_backup = " To undo it from a backup, add --from.";
+  const std::string from_backup = " With a backup, `quorate db diff --undo-sql` reverses it.";
   if (const auto oldest = history->value("oldest_index", std::uint64_t{0}); index <= oldest)
     return fmt::format("The history begins after index {}.{}", oldest, from_backup);
   const Result<JsonTree> page = server.send(

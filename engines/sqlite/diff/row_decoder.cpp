@@ -51,11 +51,8 @@ Value digest_of_serial(std::uint64_t type, RecordBytes& record) {
 }  // namespace
 
 RowDecoder::RowDecoder(const DatabaseImage& image, const RowLayout& layout,
-                       const std::vector<std::string>& columns, bool keeps_large_values)
-    : image_(image),
-      layout_(layout),
-      width_(columns.size()),
-      keeps_large_values_(keeps_large_values) {
+                       const std::vector<std::string>& columns)
+    : image_(image), layout_(layout), width_(columns.size()) {
   for (const RowLayout::Column& column : layout.columns)
     places_.push_back(std::ranges::find(columns, column.name) - columns.begin());
 }
@@ -87,8 +84,7 @@ void RowDecoder::decode(const TreeCell& cell, DecodedRow& row) {
     }
     const std::uint64_t type = take_varint(types);
     const std::uint64_t size = size_of_serial(type);
-    const bool is_omitted = !keeps_large_values_ && cell.size > DecodedRow::kMaxWholeBytes &&
-                            size > kMaxShortValueBytes;
+    const bool is_omitted = cell.size > DecodedRow::kMaxWholeBytes && size > kMaxShortValueBytes;
     Value value = is_omitted ? digest_of_serial(type, record)
                              : value_of_serial(type, record.take(size), image_.encoding());
     if (!column) continue;

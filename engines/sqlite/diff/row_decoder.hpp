@@ -29,7 +29,7 @@ class RowDecoder {
   // Rows get the named columns, which must include the layout's. The others are NULL. The image and
   // the layout must outlive it.
   RowDecoder(const DatabaseImage& image, const RowLayout& layout,
-             const std::vector<std::string>& columns, bool keeps_large_values = false);
+             const std::vector<std::string>& columns);
 
   void decode(const TreeCell& cell, DecodedRow& row);
   const Value& key_part(const DecodedRow& row, std::size_t part) const {
@@ -44,7 +44,6 @@ class RowDecoder {
   const DatabaseImage& image_;
   const RowLayout& layout_;
   const std::size_t width_;
-  const bool keeps_large_values_;
   // Of the layout's columns in a row.
   std::vector<std::size_t> places_;
   std::map<std::size_t, Value> defaults_;

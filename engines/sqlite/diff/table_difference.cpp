@@ -19,7 +19,7 @@ class UnsharedRows {
   UnsharedRows(const TableDifference& table, const StoredRows& state)
       : cursor(state.image, state.root,
                [&table](PageNumber page, PageNumber) { return !table.shared.is_shared(page); }),
-        decoder(state.image, state.layout, table.columns(), table.is_verbatim),
+        decoder(state.image, state.layout, table.columns()),
         image_(state.image) {}
 
   const DecodedRow& row() {
@@ -137,9 +137,7 @@ class RowMerge {
 
   void report(const DecodedRow* before, const DecodedRow* after) {
     if (after != nullptr && table_.is_only_deleted) return;
-    if (!table_.is_verbatim && before != nullptr && after != nullptr &&
-        before->values == after->values)
-      return;
+    if (before != nullptr && after != nullptr && before->values == after->values) return;
     is_wanted_ = visit_(before, after);
   }
 

@@ -32,8 +32,6 @@ struct TableDifference {
   const SharedPages& shared;
   // Leaves out inserted and changed rows.
   bool is_only_deleted = false;
-  // Omits no large value, and visits each pair that may be stored differently.
-  bool is_verbatim = false;
 };
 
 inline std::uint64_t total_of(const RowCounts& rows) {

@@ -4,9 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
-#include <string_view>
 
-#include "core/util/ascii.hpp"
 #include "engines/sqlite/undo/reference_reader.hpp"
 
 namespace quorate {
@@ -40,10 +38,6 @@ struct FollowedKey {
   // It may have handovers, and has children for them.
   bool has_handovers = false;
 };
-
-inline bool is_table_of(const FollowedKey::End& end, std::string_view name) {
-  return equal_ignoring_case(end.reader.table().name, name);
-}
 
 inline bool is_parent_track(std::int64_t track) {
   return track % 2 == 1;

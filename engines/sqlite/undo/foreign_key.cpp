@@ -68,7 +68,6 @@ std::map<int, ForeignKey> declared_keys(SQLite::Database& database, const std::s
     ForeignKey& key = keys[parts.getColumn("id").getInt()];
     key.child = table;
     key.parent = parts.getColumn("table").getString();
-    key.on_update = parts.getColumn("on_update").getString();
     key.parts.push_back({.child = parts.getColumn("from").getString(),
                          .parent = parts.getColumn("to").getString()});
   }

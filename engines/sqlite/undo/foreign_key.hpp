@@ -25,8 +25,6 @@ struct ForeignKey {
   std::vector<Part> parts = {};
   // The child's columns convert values as the parent's do, so a parent's value finds its children.
   bool has_same_affinities = true;
-  // Such as "CASCADE" or "SET NULL".
-  std::string on_update = {};
 
   // Returns the condition that the row `t` of the child refers to the row `p` of the parent.
   std::string matches() const;

@@ -6,7 +6,6 @@
 
 #include "core/util/ascii.hpp"
 #include "engines/sqlite/undo/text_indexes.hpp"
-#include "engines/sqlite/undo/uploaded_ancestors.hpp"
 #include "engines/sqlite/undo/value_filter.hpp"
 
 namespace quorate {
@@ -48,7 +47,7 @@ struct ValueChange {
 
 class HolderSearch {
  public:
-  HolderSearch(NetChanges& changes, RowLineage* lineage, KeyHolders& holders)
+  HolderSearch(NetChanges& changes, RowLineage& lineage, KeyHolders& holders)
       : changes_(changes), lineage_(lineage), holders_(holders) {}
 
   void run(std::vector<FollowedKey>& all) {
@@ -59,9 +58,9 @@ class HolderSearch {
       return !referring_.contains(track) && !(giving_.contains(track) && taking_.contains(track));
     });
     each_change(&HolderSearch::note_former);
-    lineage_ == nullptr ? compare_witnesses() : trace_parents();
+    trace_parents();
     std::erase_if(keys_, [this](auto* key) { return !contesting_.contains(key->parent.track); });
-    if (lineage_ != nullptr && !keys_.empty()) lineage_->trace(asked_for());
+    if (!keys_.empty()) lineage_.trace(asked_for());
     for (FollowedKey* key : keys_) store_children(*key);
   }
 
@@ -93,7 +92,7 @@ class HolderSearch {
     if (key.child.table == change.table) {
       const ValueChange values = values_of(key.child, change);
       note(referred_, referring_, values.before);
-      if (lineage_ != nullptr) note(referred_, referring_, values.after);
+      note(referred_, referring_, values.after);
     }
     if (key.parent.table != change.table) return;
     const ValueChange values = values_of(key.parent, change);
@@ -113,29 +112,8 @@ class HolderSearch {
     if (key.parent.table != change.table) return;
     const std::int64_t track = key.parent.track;
     const ValueChange values = values_of(key.parent, change);
-    if (lineage_ == nullptr && !values.keeps_value() && matters(track, values.after))
-      store_parent(key, values.after,
-                   {.key = key.parent.reader.key_of_row(change.after), .had_after = true});
-    if (!matters(track, values.before)) return;
-    FormerParent former{.change = change.id, .has_given_up = !values.keeps_value()};
-    if (lineage_ == nullptr)
-      former.is_present = has_equal_row(key.parent.reader, change.before, values.before);
-    if (lineage_ == nullptr || former.has_given_up)
-      holders_.add_former(track, values.before, former);
-  }
-
-  void compare_witnesses() {
-    changes_.for_each_witness([this](const auto& layout, const RowImage& row) {
-      for (FollowedKey* key : keys_) {
-        if (!is_table_of(key->parent, layout->name)) continue;
-        ReferenceReader& reader = key->parent.reader;
-        reader.use(layout);
-        const std::string value = reader.value_of(row);
-        if (!matters(key->parent.track, value)) continue;
-        holders_.add_former(key->parent.track, value,
-                            {.is_present = has_equal_row(reader, row, value)});
-      }
-    });
+    if (!values.keeps_value() && matters(track, values.before))
+      holders_.add_former(track, values.before, change.id);
   }
 
   RowLineage::Matters asked_for() const {
@@ -144,9 +122,9 @@ class HolderSearch {
   }
 
   void trace_parents() {
-    lineage_->trace(asked_for());
+    lineage_.trace(asked_for());
     for (FollowedKey* key : keys_) {
-      lineage_->for_each_present(key->parent, [&](std::string_view value, const KeyHolder& parent) {
+      lineage_.for_each_present(key->parent, [&](std::string_view value, const KeyHolder& parent) {
         store_parent(*key, value, parent);
       });
     }
@@ -171,7 +149,7 @@ class HolderSearch {
       if (matters(end.track, value)) holders_.add(end.track, value, child);
     };
     if (end.reader.has_failed()) end.coverage = Coverage::broken;
-    if (end.coverage == Coverage::complete) return lineage_->for_each_present(end, store);
+    if (end.coverage == Coverage::complete) return lineage_.for_each_present(end, store);
     const auto store_row = [&](const RowImage& row) {
       store(end.reader.value_of(row), {.key = end.reader.key_of_row(row)});
     };
@@ -183,7 +161,7 @@ class HolderSearch {
   }
 
   NetChanges& changes_;
-  RowLineage* lineage_;
+  RowLineage& lineage_;
   KeyHolders& holders_;
   // Those for which there is still something to find out.
   std::vector<FollowedKey*> keys_;
@@ -220,10 +198,9 @@ std::vector<FollowedKey> list_followed_keys(Connection& connection, const NetCha
   return keys;
 }
 
-void search_holders(std::vector<FollowedKey>& keys, NetChanges& changes, RowLineage* lineage,
+void search_holders(std::vector<FollowedKey>& keys, NetChanges& changes, RowLineage& lineage,
                     KeyHolders& holders) {
   HolderSearch(changes, lineage, holders).run(keys);
-  if (lineage == nullptr) check_uploaded_ancestors(keys, changes, holders);
 }
 
 }  // namespace quorate

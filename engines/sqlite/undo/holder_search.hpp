@@ -2,8 +2,6 @@
 // referred to. It traces the parents, and then the children if such a value has passed to another
 // parent.
 //
-// Uploaded changes have no later history. Their parents are compared with those of today instead.
-//
 // Threads: the connection's. Throws SQLite::Exception and ThrownError.
 #pragma once
 
@@ -19,13 +17,12 @@ namespace quorate {
 std::vector<FollowedKey> list_followed_keys(Connection& connection, const NetChanges& changes);
 
 // Adds to `holders`:
-// - the former parents of the values that matter, if the transaction took the value from them. For
-//   uploaded changes, all that are known;
+// - the former parents of the values that matter, if the transaction took the value from them;
 // - the parents that have such a value now, unless they also had it before and after for certain;
 // - the children of these parents. If their table's coverage is complete, only those that were
 //   written to.
-// `lineage` is null for uploaded changes. It must run before any row is reversed.
-void search_holders(std::vector<FollowedKey>& keys, NetChanges& changes, RowLineage* lineage,
+// It must run before any row is reversed.
+void search_holders(std::vector<FollowedKey>& keys, NetChanges& changes, RowLineage& lineage,
                     KeyHolders& holders);
 
 }  // namespace quorate

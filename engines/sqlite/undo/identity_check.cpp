@@ -10,9 +10,9 @@ IdentityCheck::IdentityCheck(NetChanges& changes, const UndoCommand& command,
       rights_(context.rights),
       trusts_keys_(command.options.trusts_keys),
       keys_(list_followed_keys(context.connection, changes)),
-      holders_(changes.scratch()) {
-  if (command.target) lineage_.emplace(keys_, changes, *command.target, context);
-  search_holders(keys_, changes, lineage_ ? &*lineage_ : nullptr, holders_);
+      holders_(changes.scratch()),
+      lineage_(keys_, changes, command.target, context) {
+  search_holders(keys_, changes, lineage_, holders_);
 }
 
 bool IdentityCheck::is_parent(std::size_t table) const {
@@ -41,9 +41,8 @@ std::optional<RowConflict> IdentityCheck::doubt_present(const std::string& table
 }
 
 std::optional<RowConflict> IdentityCheck::check_present(const NetChange& change) {
-  if (!lineage_) return std::nullopt;
   if (std::optional<RowConflict> conflict = check_rewritten(change)) return conflict;
-  const Sameness sameness = lineage_->compare_with_present(change);
+  const Sameness sameness = lineage_.compare_with_present(change);
   if (sameness == Sameness::same) return std::nullopt;
   if (sameness == Sameness::other) {
     return RowConflict{"gone",
@@ -55,7 +54,7 @@ std::optional<RowConflict> IdentityCheck::check_present(const NetChange& change)
 }
 
 std::optional<RowConflict> IdentityCheck::check_absent(const NetChange& change) {
-  if (!lineage_ || !lineage_->is_back_elsewhere(change)) return std::nullopt;
+  if (!lineage_.is_back_elsewhere(change)) return std::nullopt;
   return RowConflict{"changed", "An earlier undo has put the row back. It has another key now."};
 }
 
@@ -99,21 +98,20 @@ std::optional<RowConflict> IdentityCheck::check_parent(FollowedKey& key, const N
   reader.use(changes_.tables()[change.table]);
   const std::string value = reader.value_of(change.before);
   if (value.empty()) return std::nullopt;
-  const std::optional<FormerParent> former =
-      is_unreadable ? std::nullopt : holders_.former(key.parent.track, value);
-  if (former && (former->is_present || changes_.is_undone(former->change))) return std::nullopt;
-  const bool was_taken = former && former->has_given_up;
+  const std::optional<std::int64_t> former =
+      is_unreadable ? std::nullopt : holders_.former_change(key.parent.track, value);
+  if (former && changes_.is_undone(*former)) return std::nullopt;
   // Neither the transaction nor its undo has a part in what such a reference means.
   const bool is_same_row = !change.after.empty() && !change.is_replaced;
-  if (!was_taken && is_same_row && !reader.has_failed() && reader.value_of(change.after) == value)
+  if (!former && is_same_row && !reader.has_failed() && reader.value_of(change.after) == value)
     return std::nullopt;
   const std::optional<KeyHolder> parent = holders_.find(key.parent.track, value);
-  if (is_unreadable || key.parent.coverage == Coverage::broken || (former && !was_taken) ||
+  if (is_unreadable || key.parent.coverage == Coverage::broken ||
       (parent && (parent->had_before ? parent->is_doubted : parent->is_untraced))) {
     return doubt(key.parent.reader.table().name,
                  "the row of " + shown(key.parent) + " that it would refer to is the same as then");
   }
-  if (lineage_ ? parent && !parent->had_before : was_taken) {
+  if (parent && !parent->had_before) {
     return RowConflict{"parent_replaced", "The row of " + shown(key.parent) +
                                               " that it referred to no longer has that key. "
                                               "Another row has it now."};

@@ -31,7 +31,7 @@ class IdentityCheck {
   // For a row that has the values that the transaction left: a conflict if it only looks the same,
   // because it is another row, or was written for another parent since.
   std::optional<RowConflict> check_present(const NetChange& change);
-  bool was_undone() const { return lineage_ && lineage_->was_undone(); }
+  bool was_undone() const { return lineage_.was_undone(); }
   // For a row that the transaction deleted: a conflict if an earlier undo has put it back, and its
   // key is free only because it has another one now.
   std::optional<RowConflict> check_absent(const NetChange& change);
@@ -60,8 +60,7 @@ class IdentityCheck {
   const bool trusts_keys_;
   std::vector<FollowedKey> keys_;
   KeyHolders holders_;
-  // Uploaded changes have none.
-  std::optional<RowLineage> lineage_;
+  RowLineage lineage_;
   TableNames unverified_;
   // Those from check_present(), which no reset removes.
   TableNames unverified_present_;

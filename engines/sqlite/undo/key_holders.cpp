@@ -4,8 +4,7 @@ namespace quorate {
 namespace {
 
 constexpr const char* kHoldersSchema = R"(
-CREATE TABLE former (track, value, change, has_given_up, is_present,
-                     PRIMARY KEY (track, value)) WITHOUT ROWID;
+CREATE TABLE former (track, value, change, PRIMARY KEY (track, value)) WITHOUT ROWID;
 CREATE TABLE holders (track, value, key, had_before, had_after, is_touched, is_doubted,
                       is_untraced, PRIMARY KEY (track, value, key)) WITHOUT ROWID)";
 
@@ -37,37 +36,23 @@ KeyHolder holder_in(const RawStatement& row) {
 
 KeyHolders::KeyHolders(SQLite::Database& scratch)
     : scratch_(with_holder_tables(scratch)),
-      add_former_(scratch.getHandle(), "INSERT OR IGNORE INTO former VALUES (?, ?, ?, ?, ?)"),
-      note_absent_(scratch.getHandle(),
-                   "UPDATE former SET is_present = 0 WHERE track = ? AND value = ?"),
-      former_(scratch.getHandle(),
-              "SELECT change, has_given_up, is_present FROM former WHERE track = ? AND value = ?"),
+      add_former_(scratch.getHandle(), "INSERT OR IGNORE INTO former VALUES (?, ?, ?)"),
+      former_(scratch.getHandle(), "SELECT change FROM former WHERE track = ? AND value = ?"),
       add_(scratch.getHandle(), "INSERT OR IGNORE INTO holders VALUES (?, ?, ?, ?, ?, ?, ?, ?)"),
       find_(scratch.getHandle(),
             "SELECT key, had_before, had_after, is_touched, is_doubted, is_untraced FROM holders "
             "WHERE track = ? AND value = ? AND key >= ? ORDER BY key") {}
 
-void KeyHolders::add_former(std::int64_t track, std::string_view value,
-                            const FormerParent& parent) {
-  at_value(add_former_, track, value).bind(3, parent.change);
-  add_former_.bind(4, std::int64_t{parent.has_given_up});
-  add_former_.bind(5, std::int64_t{parent.is_present});
+void KeyHolders::add_former(std::int64_t track, std::string_view value, std::int64_t change) {
+  at_value(add_former_, track, value).bind(3, change);
   add_former_.run();
 }
 
-void KeyHolders::note_absent(std::int64_t track, std::string_view value) {
-  at_value(note_absent_, track, value).run();
-}
-
-std::optional<FormerParent> KeyHolders::former(std::int64_t track, std::string_view value) {
-  std::optional<FormerParent> parent;
-  if (at_value(former_, track, value).step()) {
-    parent = {.change = sqlite3_column_int64(former_.handle(), 0),
-              .has_given_up = flag_at(former_, 1),
-              .is_present = flag_at(former_, 2)};
-  }
+std::optional<std::int64_t> KeyHolders::former_change(std::int64_t track, std::string_view value) {
+  std::optional<std::int64_t> change;
+  if (at_value(former_, track, value).step()) change = sqlite3_column_int64(former_.handle(), 0);
   former_.reset();
-  return parent;
+  return change;
 }
 
 void KeyHolders::add(std::int64_t track, std::string_view value, const KeyHolder& holder) {
@@ -97,7 +82,7 @@ void KeyHolders::for_each_handover(std::int64_t track, bool is_backwards,
                                    const std::function<void(const Handover&)>& visit) {
   RawStatement rows(scratch_.getHandle(),
                     "SELECT value, change, key FROM holders CROSS JOIN former USING (track, value) "
-                    "WHERE track = ? AND has_given_up AND NOT had_before ORDER BY change" +
+                    "WHERE track = ? AND NOT had_before ORDER BY change" +
                         std::string(is_backwards ? " DESC" : ""));
   rows.bind(1, track);
   while (rows.step()) {

@@ -16,16 +16,6 @@
 
 namespace quorate {
 
-// The parent that had a value before the transaction.
-struct FormerParent {
-  // The id of its NetChange; 0 if it has none.
-  std::int64_t change = 0;
-  // The transaction deleted it, or gave it another value.
-  bool has_given_up = false;
-  // The row that has the value now is equal to it. Only set for uploaded changes.
-  bool is_present = false;
-};
-
 // A row that has a value now.
 struct KeyHolder {
   std::string key;
@@ -45,11 +35,10 @@ class KeyHolders {
   // The database must outlive this object.
   explicit KeyHolders(SQLite::Database& scratch);
 
-  // Keeps the first one for each value.
-  void add_former(std::int64_t track, std::string_view value, const FormerParent& parent);
-  // Clears its `is_present`.
-  void note_absent(std::int64_t track, std::string_view value);
-  std::optional<FormerParent> former(std::int64_t track, std::string_view value);
+  // A former parent had the value until the transaction deleted it, or gave it another one.
+  // `change` is the id of its NetChange. Keeps the first one for each value.
+  void add_former(std::int64_t track, std::string_view value, std::int64_t change);
+  std::optional<std::int64_t> former_change(std::int64_t track, std::string_view value);
 
   void add(std::int64_t track, std::string_view value, const KeyHolder& holder);
   // Returns the first one that `is_wanted` accepts, beginning at this key.
@@ -69,7 +58,6 @@ class KeyHolders {
  private:
   SQLite::Database& scratch_;
   RawStatement add_former_;
-  RawStatement note_absent_;
   RawStatement former_;
   RawStatement add_;
   RawStatement find_;

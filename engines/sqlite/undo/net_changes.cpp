@@ -1,6 +1,5 @@
 #include "engines/sqlite/undo/net_changes.hpp"
 
-#include <algorithm>
 #include <bit>
 
 namespace quorate {
@@ -11,7 +10,6 @@ namespace {
 constexpr const char* kScratchSchema = R"(
 CREATE TABLE changes (id INTEGER PRIMARY KEY, tbl, key, before, after, is_replaced DEFAULT 0,
                       UNIQUE (tbl, key));
-CREATE TABLE witnesses (tbl, image);
 CREATE TABLE conflicts (id INTEGER PRIMARY KEY, reason, detail);
 CREATE TABLE aside (id INTEGER PRIMARY KEY, kept))";
 
@@ -89,52 +87,24 @@ NetChanges::NetChanges(RequestGuard& guard)
       undone_at_(scratch_.getHandle(),
                  "SELECT id FROM changes c WHERE tbl = ? AND key = ? AND length(after) > 0 AND " +
                      kIsToBeUndone),
-      add_witness_(scratch_.getHandle(), "INSERT INTO witnesses VALUES (?, ?)"),
       note_exchanged_(scratch_.getHandle(), "UPDATE changes SET is_replaced = 2 WHERE id = ?"),
       add_conflict_(scratch_.getHandle(), "INSERT OR IGNORE INTO conflicts VALUES (?, ?, ?)"),
       set_aside_(scratch_.getHandle(), "INSERT INTO aside VALUES (?, ?)"),
       take_back_(scratch_.getHandle(), "DELETE FROM aside WHERE id = ?") {}
 
-Result<std::size_t> NetChanges::number_of(const std::shared_ptr<const HistoryTable>& table) {
+std::optional<std::size_t> NetChanges::number_of(const std::shared_ptr<const HistoryTable>& table) {
   if (table == last_table_) return last_number_;
   const auto [found, is_new] = numbers_.emplace(table->name, tables_.size());
   if (is_new) tables_.push_back(table);
-  if (*tables_[found->second] != *table) {
-    return fail(ErrorCode::malformed_request,
-                "The rows of " + table->name + " do not all have the same columns.");
-  }
+  if (*tables_[found->second] != *table) return std::nullopt;
   last_table_ = table;
   return last_number_ = found->second;
 }
 
-void NetChanges::add_witness(const HistoryBlockReader& reader) {
-  const auto place = std::ranges::find(witness_tables_, *reader.table(),
-                                       [](auto& each) -> auto& { return *each; }) -
-                     witness_tables_.begin();
-  if (place == std::ssize(witness_tables_)) witness_tables_.push_back(reader.table());
-  add_witness_.bind(1, std::int64_t{place});
-  add_witness_.bind(2, BlobView{reader.before_bytes()});
-  add_witness_.run();
-}
-
-void NetChanges::for_each_witness(
-    const std::function<void(const std::shared_ptr<const HistoryTable>&, const RowImage&)>& visit) {
-  RowImage row;
-  for (RawStatement pass(scratch_.getHandle(), "SELECT tbl, image FROM witnesses"); pass.step();) {
-    const auto& table =
-        witness_tables_[static_cast<std::size_t>(sqlite3_column_int64(pass.handle(), 0))];
-    decode_image(pass.bytes(1), table->columns.size(), row);
-    visit(table, row);
-  }
-}
-
-Result<void> NetChanges::add(HistoryBlockReader& reader) {
-  if (reader.before_bytes() == reader.after_bytes()) {
-    add_witness(reader);
-    return {};
-  }
-  const Result<std::size_t> number = number_of(reader.table());
-  if (!number) return fail(number);
+bool NetChanges::add(HistoryBlockReader& reader) {
+  if (reader.before_bytes() == reader.after_bytes()) return true;
+  const std::optional<std::size_t> number = number_of(reader.table());
+  if (!number) return false;
   const HistoryTable& table = *reader.table();
   const std::string key =
       key_bytes(table, reader.before().empty() ? reader.after() : reader.before());
@@ -145,12 +115,12 @@ Result<void> NetChanges::add(HistoryBlockReader& reader) {
     statement.run();
   };
   run(add_, {key, reader.before_bytes(), reader.after_bytes()});
-  if (reader.operation() != RowOperation::update) return {};
+  if (reader.operation() != RowOperation::update) return true;
   if (const std::string new_key = key_bytes(table, reader.after()); new_key != key) {
     run(free_key_, {new_key});
     run(move_key_, {key, new_key});
   }
-  return {};
+  return true;
 }
 
 void NetChanges::read(const RawStatement& row, NetChange& change) const {

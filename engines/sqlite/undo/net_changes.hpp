@@ -17,7 +17,6 @@
 #include <vector>
 
 #include "core/history/history_block.hpp"
-#include "core/util/error.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/base/request_limits.hpp"
 
@@ -76,10 +75,8 @@ class NetChanges {
   // The guard can interrupt everything here. It must outlive the changes.
   explicit NetChanges(RequestGuard& guard);
 
-  // Adds the reader's current row. An update that changes nothing is a witness: it shows a row as
-  // it was before the changes. Error: malformed_request, if its table had another layout in an
-  // earlier one.
-  Result<void> add(HistoryBlockReader& reader);
+  // Adds the reader's current row. Returns false if its table had another layout in an earlier one.
+  bool add(HistoryBlockReader& reader);
   const std::vector<std::shared_ptr<const HistoryTable>>& tables() const { return tables_; }
 
   // Passes on the rows that are not in conflict, and that differ from what they were.
@@ -90,8 +87,6 @@ class NetChanges {
   bool is_undone(std::int64_t id);
   // Returns the id of the row that the changes have left with this key, if a pass would read it.
   std::optional<std::int64_t> undone_at(std::size_t table, std::string_view key);
-  void for_each_witness(const std::function<void(const std::shared_ptr<const HistoryTable>&,
-                                                 const RowImage&)>& visit);
 
   // These two may be called during a pass.
   void note_exchanged(std::int64_t id);
@@ -109,8 +104,7 @@ class NetChanges {
   SQLite::Database& scratch() { return scratch_; }
 
  private:
-  Result<std::size_t> number_of(const std::shared_ptr<const HistoryTable>& table);
-  void add_witness(const HistoryBlockReader& reader);
+  std::optional<std::size_t> number_of(const std::shared_ptr<const HistoryTable>& table);
   void read(const RawStatement& row, NetChange& change) const;
 
   SQLite::Database scratch_;
@@ -120,15 +114,12 @@ class NetChanges {
   RawStatement one_row_;
   RawStatement is_undone_;
   RawStatement undone_at_;
-  RawStatement add_witness_;
   RawStatement note_exchanged_;
   RawStatement add_conflict_;
   RawStatement set_aside_;
   RawStatement take_back_;
   std::vector<std::shared_ptr<const HistoryTable>> tables_;
   std::map<std::string, std::size_t, std::less<>> numbers_;
-  // The tables of the witnesses. They need not be as they were.
-  std::vector<std::shared_ptr<const HistoryTable>> witness_tables_;
   // Of the last row that was added.
   std::shared_ptr<const HistoryTable> last_table_;
   std::size_t last_number_ = 0;

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "engines/sqlite/history/recorded_tables.hpp"
 #include "engines/sqlite/undo/stored_blocks.hpp"
-#include "engines/sqlite/undo/table_state.hpp"
 #include "engines/sqlite/undo/text_indexes.hpp"
 #include "engines/sqlite/undo/undo_id.hpp"
 
@@ -63,7 +63,8 @@ RowLineage::Table* RowLineage::add_table(const std::string& name) {
   if (Table* const known = find(name)) return known;
   const std::int64_t number = next_number_++;
   Connection& connection = context_.connection;
-  if (!layout_in(connection.database(), name)) return nullptr;
+  const std::optional<ListedTable> listed = find_table(connection.handle(), name);
+  if (!listed || !can_have_history(*listed)) return nullptr;
   Table table{.number = number,
               .reader = {connection, {.child = name, .parent = name}, ReferenceReader::End::child}};
   return &tables_.emplace(name, std::move(table)).first->second;

@@ -27,11 +27,6 @@ inline std::string make_undo_id(std::string_view undone_id, std::uint64_t random
   return to_string(Digest{.high = random, .low = tag ^ undo_id_mask(random)});
 }
 
-// Uploaded rows are of no transaction that the history knows, and none has an empty id.
-inline std::string make_upload_undo_id(std::uint64_t random) {
-  return make_undo_id("", random);
-}
-
 // Returns the tag of the transaction that this one has reversed; nullopt if it is not an undo.
 inline std::optional<std::int64_t> undone_tag_in(std::string_view id) {
   const Digest parts = parse_digest(id);

@@ -161,46 +161,29 @@ bool name_tables_left(const TableNames& put_right, const UndoContext& context, U
 
 }  // namespace
 
-Result<void> stage_undo(std::string_view block, const UndoContext& context) {
-  if (!context.staged) context.staged = std::make_shared<NetChanges>(context.connection.guard());
-  HistoryBlockReader reader(block);
-  for (Record record = reader.next(); record != Record::end; record = reader.next()) {
-    if (record == Record::begin || record == Record::commit) continue;
-    if (record != Record::row || (reader.before().empty() && reader.after().empty()))
-      return fail(ErrorCode::malformed_request, "The body is not a series of blocks of rows.");
-    if (auto added = context.staged->add(reader); !added) return added;
-  }
-  return {};
-}
-
 Result<UndoReport> run_undo(const UndoCommand& command, const UndoContext& context) {
-  std::shared_ptr<NetChanges> changes = std::exchange(context.staged, nullptr);
-  if (!changes) changes = std::make_shared<NetChanges>(context.connection.guard());
-  Recorded recorded;
-  if (command.target) {
-    recorded = read_transaction(*command.target, context, *changes);
-    if (!recorded.is_complete) return no_such_transaction();
-  }
+  NetChanges changes(context.connection.guard());
+  Recorded recorded = read_transaction(command.target, context, changes);
+  if (!recorded.is_complete) return no_such_transaction();
   TableNames tables = recorded.redefined;
-  for (const auto& table : changes->tables()) tables.insert(table->name);
+  for (const auto& table : changes.tables()) tables.insert(table->name);
   Result<void> done = check_may_undo(tables, context);
-  if (done && command.target) done = check_undoable(*command.target, recorded, *changes, context);
+  if (done) done = check_undoable(command.target, recorded, changes, context);
   if (!done) return fail(done);
   const UndoOptions& options = command.options;
-  IdentityCheck identities(*changes, command, context);
-  done = reverse_changes(*changes, {.connection = context.connection,
-                                    .batch = context.batch,
-                                    .rights = context.rights,
-                                    .identities = identities,
-                                    .needs_all = !options.is_dry_run && !options.skips_conflicts});
+  IdentityCheck identities(changes, command, context);
+  done = reverse_changes(changes, {.connection = context.connection,
+                                   .batch = context.batch,
+                                   .rights = context.rights,
+                                   .identities = identities,
+                                   .needs_all = !options.is_dry_run && !options.skips_conflicts});
   if (!done) return fail(done);
-  describe_reversal(*changes, recorded.report);
+  describe_reversal(changes, recorded.report);
   recorded.report.unverified_tables = {identities.unverified().begin(),
                                        identities.unverified().end()};
   tables.merge(rebuild_text_indexes(options, context, recorded.report));
   const bool is_whole = name_tables_left(tables, context, recorded.report);
-  if (!is_whole && command.target && !options.skips_conflicts &&
-      recorded.report.conflicts_total == 0)
+  if (!is_whole && !options.skips_conflicts && recorded.report.conflicts_total == 0)
     return fail(partial_undo(recorded.report));
   return std::move(recorded.report);
 }

@@ -75,30 +75,17 @@ Result<StatementResult> handle_command(const NoteCommand& command, const Command
 }
 
 std::unexpected<Error> cannot_undo_in_mounted() {
-  return fail(
-      ErrorCode::precondition_failed,
-      "A mount writes to this database, so nothing can be undone in it. `quorate db log` "
-      "finds a commit, and `quorate db diff` reverses it with --undo-sql or --reverse-sql.");
-}
-
-UndoContext undo_context(const CommandContext& context) {
-  return {.connection = context.connection,
-          .batch = context.batch,
-          .stored = context.stored,
-          .rights = context.rights,
-          .staged = context.staged};
-}
-
-Result<StatementResult> handle_command(const StageUndoCommand& command,
-                                       const CommandContext& context) {
-  if (context.is_applications) return cannot_undo_in_mounted();
-  if (auto staged = stage_undo(command.block, undo_context(context)); !staged) return fail(staged);
-  return StatementResult{};
+  return fail(ErrorCode::precondition_failed,
+              "A mount writes to this database, so nothing can be undone in it. `quorate db log` "
+              "finds a commit, and `quorate db diff --undo-sql` reverses it.");
 }
 
 Result<StatementResult> handle_command(const UndoCommand& command, const CommandContext& context) {
   if (context.is_applications) return cannot_undo_in_mounted();
-  const Result<UndoReport> report = run_undo(command, undo_context(context));
+  const Result<UndoReport> report = run_undo(command, {.connection = context.connection,
+                                                       .batch = context.batch,
+                                                       .stored = context.stored,
+                                                       .rights = context.rights});
   if (!report) return fail(report);
   StatementResult result = to_result(*report);
   if (auto added = context.budget.add(result.rows.front()); !added) return fail(added);

@@ -1,8 +1,6 @@
 // Runs commands (core/commands/command.hpp) in a draft's SQL session. MountWrites runs a PageStep.
 #pragma once
 
-#include <memory>
-
 #include "core/data/transaction.hpp"
 #include "engines/common/result_budget.hpp"
 #include "engines/sqlite/connection/connection.hpp"
@@ -12,8 +10,6 @@
 
 namespace quorate {
 
-class NetChanges;
-
 struct CommandContext {
   // In the open write transaction. Rows that the command writes are recorded like a statement's.
   Connection& connection;
@@ -22,8 +18,6 @@ struct CommandContext {
   pages::HistoryStore& stored;
   const SharedValue<Rights>& rights;
   ResultBudget& budget;
-  // Lasts from one step of a transaction to the next. Null when a transaction begins.
-  std::shared_ptr<NetChanges>& staged;
   volume::VolumeWriter& volume_writer;
   // See kApplicationsSqlite.
   bool is_applications = false;

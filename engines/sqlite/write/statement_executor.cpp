@@ -42,7 +42,6 @@ StatementExecutor::StatementExecutor(Connection& connection, pages::PageCopy& co
 
 void StatementExecutor::begin_transaction() {
   inserted_before_undone_.reset();
-  staged_.reset();
   quoted_names_.begin_transaction();
 }
 
@@ -104,7 +103,6 @@ Result<StatementResult> StatementExecutor::run_recorded(const Statement& stateme
                                              .stored = copy_.history().store(),
                                              .rights = transaction.rights,
                                              .budget = budget,
-                                             .staged = staged_,
                                              .volume_writer = volume_writer_,
                                              .is_applications = application_indexes_.has_value()})
           : run_statement(statement, transaction.rights, limits, budget);

@@ -92,8 +92,6 @@ class StatementExecutor {
   // While statements run that are undone together: the last row id that was inserted before them.
   std::optional<std::int64_t> inserted_before_undone_;
   RowWatch::Mark rows_before_undone_;
-  // See CommandContext.
-  std::shared_ptr<NetChanges> staged_;
   volume::VolumeWriter volume_writer_;
 };
 

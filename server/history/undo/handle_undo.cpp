@@ -9,6 +9,7 @@
 #include "server/api/history_access.hpp"
 #include "server/api/idempotency_header.hpp"
 #include "server/api/served_database.hpp"
+#include "server/api/write_lock_client.hpp"
 #include "server/history/undo/transaction_search.hpp"
 #include "server/history/undo/undo_handlers.hpp"
 #include "server/history/undo/undo_response.hpp"
@@ -111,7 +112,8 @@ HandlerResult post_undo(const ServedDatabase& served, const HttpRequest& request
     Transaction command =
         command_transaction(UndoCommand{.options = options, .target = found->target});
     command.id = make_undo_id(body->undo.transaction_id, random_number());
-    if (options.is_dry_run) only_try(command);
+    // A statement with a repetition is only tried, so the transaction does not commit.
+    if (options.is_dry_run) command.statements.back().repetition = new_repetition();
     if (!options.is_dry_run) command.key = *key;
     const auto time = body->timeout.value_or(*served.limits.core.max_timeout +
                                              kTimePerBlock * static_cast<int>(found->blocks));

@@ -1,4 +1,4 @@
-// The routes that reverse a transaction of the history, or uploaded changes.
+// The route that reverses a transaction of the history.
 #pragma once
 
 #include "server/api/router.hpp"
@@ -6,6 +6,5 @@
 namespace quorate {
 
 HandlerResult post_undo(const ServedDatabase& served, const HttpRequest& request);
-HandlerResult post_undo_rows(const ServedDatabase& served, const HttpRequest& request);
 
 }  // namespace quorate

@@ -2,8 +2,6 @@
 
 #include <utility>
 
-#include "core/util/random_number.hpp"
-#include "core/util/unix_time.hpp"
 #include "server/history/change_json.hpp"
 #include "server/http/problem.hpp"
 
@@ -69,14 +67,10 @@ HttpResponse undo_response(const UndoRequest& undo, const WriteReceipt& receipt,
   }
   append_json_integer(out += R"(,"index":)", receipt.index);
   out += undo.options.is_dry_run ? R"(,"dry_run":true)" : R"(,"dry_run":false)";
-  if (report.index == 0) {
-    out += R"(,"undone":null)";
-  } else {
-    append_transaction_members(out += R"(,"undone":{)",
-                               {.id = undo.transaction_id, .user = report.user}, report.index,
-                               report.time_us);
-    out += '}';
-  }
+  append_transaction_members(out += R"(,"undone":{)",
+                             {.id = undo.transaction_id, .user = report.user}, report.index,
+                             report.time_us);
+  out += '}';
   append_undo_changes(out, report, undo.integers);
   append_conflicts(out, report, undo.integers);
   append_json_strings(out += R"(,"unrecorded_tables":)", report.unrecorded_tables);
@@ -110,11 +104,6 @@ Error explained(Error error) {
 }
 
 }  // namespace
-
-void only_try(Transaction& transaction) {
-  transaction.statements.back().repetition =
-      Repetition{.clock_ms = unix_ms(), .seed = random_number()};
-}
 
 // A transaction that fails has no result, so a dry run follows to name the conflicts. They may be
 // gone by then.

@@ -1,4 +1,4 @@
-// Runs an undo and writes its response, for both routes.
+// Runs an undo and writes its response.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
@@ -13,7 +13,6 @@
 namespace quorate {
 
 struct UndoRequest {
-  // Empty for uploaded changes.
   std::string transaction_id = {};
   UndoOptions options = {};
   IntegerStyle integers = IntegerStyle::number;
@@ -21,9 +20,6 @@ struct UndoRequest {
 
 // Sends the command with these options. It may be called several times.
 using UndoAttempt = std::function<boost::asio::awaitable<Result<WriteReceipt>>(UndoOptions)>;
-
-// Makes the last statement one that is only tried, so that the transaction does not commit.
-void only_try(Transaction& transaction);
 
 // An undo that is refused gets 409 undo_conflict; other errors are returned.
 HandlerResult answer_undo(UndoRequest undo, UndoAttempt attempt, std::string request_id);

@@ -5,7 +5,7 @@
 #include <algorithm>
 
 #include "core/util/quoting.hpp"
-#include "engines/sqlite/diff/reversal/staged_rows.hpp"
+#include "engines/sqlite/diff/undo_sql/staged_rows.hpp"
 
 namespace quorate::diff {
 

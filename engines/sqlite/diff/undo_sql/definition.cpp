@@ -7,7 +7,7 @@
 
 #include "core/sql/sql_lexer.hpp"
 #include "core/util/quoting.hpp"
-#include "engines/sqlite/diff/reversal/exact_literal.hpp"
+#include "engines/sqlite/diff/undo_sql/exact_literal.hpp"
 
 namespace quorate::diff {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "engines/sqlite/diff/reversal/reversed_table.hpp"
+#include "engines/sqlite/diff/undo_sql/reversed_table.hpp"
 
 namespace quorate::diff {
 

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "core/util/quoting.hpp"
-#include "engines/sqlite/diff/reversal/exact_literal.hpp"
 #include "engines/sqlite/diff/undo_sql/absent_parents.hpp"
+#include "engines/sqlite/diff/undo_sql/exact_literal.hpp"
 
 namespace quorate::diff {
 

@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "core/util/quoting.hpp"
-#include "engines/sqlite/diff/reversal/exact_literal.hpp"
+#include "engines/sqlite/diff/undo_sql/exact_literal.hpp"
 
 namespace quorate::diff {
 

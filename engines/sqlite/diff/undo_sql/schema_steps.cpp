@@ -6,8 +6,8 @@
 #include <ranges>
 
 #include "core/util/quoting.hpp"
-#include "engines/sqlite/diff/reversal/exact_literal.hpp"
-#include "engines/sqlite/diff/reversal/staged_rows.hpp"
+#include "engines/sqlite/diff/undo_sql/exact_literal.hpp"
+#include "engines/sqlite/diff/undo_sql/staged_rows.hpp"
 
 namespace quorate::diff {
 namespace {

@@ -10,14 +10,32 @@
 #include <string>
 #include <vector>
 
+#include "core/util/ascii.hpp"
 #include "core/util/quoting.hpp"
-#include "engines/sqlite/diff/reversal/key_actions.hpp"
 #include "engines/sqlite/diff/undo_sql/reference.hpp"
 #include "engines/sqlite/diff/undo_sql/reused_keys.hpp"
 #include "engines/sqlite/diff/undo_sql/schema_steps.hpp"
 
 namespace quorate::diff {
 namespace {
+
+// Returns the SQL condition that a key which is not among the known ones refers to the parent. The
+// filter is a condition for its row `k` of PRAGMA foreign_key_list.
+std::string has_newer_key(const std::string& parent, const std::vector<ForeignKey>& known,
+                          std::string_view filter) {
+  std::string columns;
+  for (const ForeignKey& key : known) {
+    if (!equal_ignoring_case(key.parent, parent)) continue;
+    for (const ForeignKey::Part& part : key.parts)
+      columns += fmt::format(", ({}, {})", quoted_text(key.child), quoted_text(part.child));
+  }
+  return fmt::format(
+      "EXISTS (SELECT 1 FROM main.sqlite_master AS m, pragma_foreign_key_list(m.name) AS k\n"
+      "      WHERE m.sql LIKE '%REFERENCES%' AND k.\"table\" = {} COLLATE NOCASE\n"
+      "      AND {}\n"
+      "      AND (m.name, k.\"from\") NOT IN (VALUES ('', ''){}))",
+      quoted_text(parent), filter, columns);
+}
 
 constexpr std::string_view kCreateProgress =
     "SAVEPOINT reversal; CREATE TEMP TABLE IF NOT EXISTS _reversal (\n"

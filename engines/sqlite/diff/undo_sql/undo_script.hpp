@@ -7,7 +7,7 @@
 // - The statement before the only COMMIT rolls back unless the third step has succeeded.
 #pragma once
 
-#include "engines/sqlite/diff/reversal/staged_rows.hpp"
+#include "engines/sqlite/diff/undo_sql/staged_rows.hpp"
 #include "engines/sqlite/diff/undo_sql/undo_plan.hpp"
 
 namespace quorate::diff {

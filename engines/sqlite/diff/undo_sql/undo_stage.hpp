@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <string>
 
-#include "engines/sqlite/diff/reversal/staged_rows.hpp"
 #include "engines/sqlite/diff/undo_sql/conflicts.hpp"
+#include "engines/sqlite/diff/undo_sql/staged_rows.hpp"
 #include "engines/sqlite/diff/undo_sql/undo_plan.hpp"
 
 namespace quorate::diff {

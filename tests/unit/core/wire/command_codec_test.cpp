@@ -66,12 +66,6 @@ TEST_CASE("settings and notes are written, read and counted as by release 0.4") 
 }
 
 TEST_CASE("an undo is written, read and counted as by release 0.4") {
-  check_released(StageUndoCommand{"rows"}, 54,
-                 "010000000a00000073746167655f756e646f010000000404000000726f77730000000000"
-                 "000000000000000000");
-  check_released(UndoCommand{.options = {.is_dry_run = true}}, 46,
-                 "0100000004000000756e646f010000000402000000010000000000000000000000000000"
-                 "00");
   check_released(sample_undo_command(), 126,
                  "0100000004000000756e646f02000000042a000000000101000000740100000000000000"
                  "020000000300000000000000010100000061040000000000000001010100000000000000"
@@ -140,7 +134,6 @@ TEST_CASE("an unknown or malformed command does not damage its message") {
   check("later", {Blob{"x"}}, UnreadableCommand::Topic::other);
   check("set_history", {Blob{"x"}}, UnreadableCommand::Topic::history);
   check("set_history_note", {Blob{"x"}}, UnreadableCommand::Topic::history);
-  check("stage_undo", {}, UnreadableCommand::Topic::other);
   check("undo", {Blob{"x"}}, UnreadableCommand::Topic::other);
   check("undo", {Blob{"\1\1"}, Null{}, Null{}}, UnreadableCommand::Topic::other);
   check("write_pages", {Blob{"x"}}, UnreadableCommand::Topic::pages);
@@ -148,9 +141,9 @@ TEST_CASE("an unknown or malformed command does not damage its message") {
 
 TEST_CASE("a client's statement with the name of a command stays SQL") {
   const Transaction read = after_forwarding(
-      {.statements = {{.sql = "stage_undo", .parameters = {.positional = {Blob{"rows"}}}}}});
+      {.statements = {{.sql = "set_history", .parameters = {.positional = {Blob{"rows"}}}}}});
   CHECK_FALSE(has_commands(read));
-  CHECK(read.statements.front().sql == "stage_undo");
+  CHECK(read.statements.front().sql == "set_history");
 }
 
 TEST_CASE("in a format without commands, a command is invalid SQL") {

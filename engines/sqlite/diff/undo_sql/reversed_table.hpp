@@ -23,8 +23,6 @@ struct ReversedTable {
   RowCounts rows = {};
   // The columns that differ in any changed row.
   std::set<std::size_t> changed_columns = {};
-  // The words and names in the triggers that would fire; empty if none would.
-  std::set<std::string, TableNameOrder> trigger_words = {};
 };
 
 // Returns why a script cannot name the table's rows, or an empty text.

@@ -1,4 +1,4 @@
-#include "engines/sqlite/diff/reversal/exact_literal.hpp"
+#include "engines/sqlite/diff/undo_sql/exact_literal.hpp"
 
 #include <algorithm>
 #include <cmath>

@@ -1,4 +1,4 @@
-#include "engines/sqlite/diff/reversal/staged_rows.hpp"
+#include "engines/sqlite/diff/undo_sql/staged_rows.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "core/util/quoting.hpp"
-#include "engines/sqlite/diff/reversal/exact_literal.hpp"
+#include "engines/sqlite/diff/undo_sql/exact_literal.hpp"
 
 namespace quorate::diff {
 namespace {

@@ -1,10 +1,10 @@
-#include "engines/sqlite/diff/reversal/reversed_table.hpp"
+#include "engines/sqlite/diff/undo_sql/reversed_table.hpp"
 
 #include <algorithm>
 
 #include "core/sql/sql_lexer.hpp"
 #include "core/util/ascii.hpp"
-#include "engines/sqlite/diff/reversal/exact_literal.hpp"
+#include "engines/sqlite/diff/undo_sql/exact_literal.hpp"
 
 namespace quorate::diff {
 namespace {
@@ -53,8 +53,7 @@ std::string obstacle_in_layout(const std::string& table, const RowLayout& layout
   return "";
 }
 
-// Deleting a parent first would start its cascades. Where no foreign key decides, a table that a
-// trigger names counts as a parent.
+// Deleting a parent first would start its cascades.
 void put_children_first(std::vector<ReversedTable>& tables, const std::vector<ForeignKey>& keys) {
   std::set<std::string, TableNameOrder> left;
   for (const ReversedTable& table : tables) left.insert(table.difference->name);
@@ -65,13 +64,7 @@ void put_children_first(std::vector<ReversedTable>& tables, const std::vector<Fo
     });
   };
   for (auto next = tables.begin(); next != tables.end(); ++next) {
-    auto found = std::find_if(next, tables.end(), [&](const ReversedTable& table) {
-      return has_no_child(table) &&
-             std::none_of(next, tables.end(), [&](const ReversedTable& other) {
-               return &other != &table && other.trigger_words.contains(table.difference->name);
-             });
-    });
-    if (found == tables.end()) found = std::find_if(next, tables.end(), has_no_child);
+    const auto found = std::find_if(next, tables.end(), has_no_child);
     if (found != tables.end()) std::iter_swap(next, found);
     left.erase(next->difference->name);
   }

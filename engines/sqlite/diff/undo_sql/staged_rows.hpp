@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "engines/sqlite/diff/reversal/reversed_table.hpp"
+#include "engines/sqlite/diff/undo_sql/reversed_table.hpp"
 
 namespace quorate::diff {
 
