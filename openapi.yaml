@@ -5983,9 +5983,7 @@ paths:
                     format: int64
                     minimum: 1
                   fork:
-                    description: |
-                      The name of the database that has the former data. Missing if `quorate volume restore` has sent
-                      the request, and has saved a fork itself.
+                    description: The name of the database that has the former data.
                     type: string
               example:
                 index: 4812

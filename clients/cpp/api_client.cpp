@@ -110,15 +110,6 @@ Result<JsonTree> ApiClient::send_script(const std::string& path, const std::stri
                .is_key_new = true});
 }
 
-Result<JsonTree> ApiClient::send_file(const std::string& path, const std::string& file) {
-  return send({.path = path,
-               .body = {},
-               .content_type = "application/octet-stream",
-               .idempotency_key = new_key(),
-               .is_key_new = true,
-               .file = file});
-}
-
 Result<JsonTree> ApiClient::put_file(const std::string& path, const std::string& file) {
   return send({.method = "PUT",
                .path = path,

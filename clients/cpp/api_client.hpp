@@ -47,9 +47,7 @@ class ApiClient {
   // unknown, the message says so.
   Result<JsonTree> send_once(const std::string& path, const JsonTree& body);
   Result<JsonTree> send_script(const std::string& path, const std::string& sql);
-  // The same for the bytes of a file, in constant memory.
-  Result<JsonTree> send_file(const std::string& path, const std::string& file);
-  // Sends the bytes of a file with PUT and without a key, so only once.
+  // Sends the bytes of a file with PUT, in constant memory. It has no key, so it is sent once.
   Result<JsonTree> put_file(const std::string& path, const std::string& file);
   // Sends the JSON of a transaction with the caller's idempotency key.
   Result<JsonTree> send_transaction(std::string json, const std::string& key, bool is_key_new);

@@ -3,12 +3,12 @@
 #include <utility>
 
 #include "common/json/json_tree.hpp"
-#include "common/volumes/restore_report.hpp"
 #include "core/util/error_reason.hpp"
 #include "server/api/admin/database_arguments.hpp"
 #include "server/api/mount_list.hpp"
 #include "server/mounts/mount_requests.hpp"
 #include "server/volumes/named_volume.hpp"
+#include "server/volumes/restore_report.hpp"
 #include "server/volumes/volume_access.hpp"
 #include "server/volumes/volume_handlers.hpp"
 #include "server/volumes/volume_restore.hpp"

@@ -5,12 +5,12 @@
 #include <boost/asio/ip/host_name.hpp>
 #include <tuple>
 
-#include "common/volumes/restore_report.hpp"
 #include "core/util/error_reason.hpp"
 #include "core/util/random_number.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/mount_list.hpp"
 #include "server/http/async_waiting.hpp"
+#include "server/volumes/restore_report.hpp"
 #include "server/volumes/volume_access.hpp"
 
 namespace quorate::volume {

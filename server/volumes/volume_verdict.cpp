@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "common/volumes/restore_report.hpp"
 #include "core/volumes/volume_rules.hpp"
 #include "server/api/mount_list.hpp"
+#include "server/volumes/restore_report.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -155,13 +155,12 @@ def test_without_a_backup_a_restore_changes_nothing(cluster, name, host):
     assert owner.is_owner() and owner.log().count("Mounted on") == 1 and forks_of(cluster, name) == []
 
 
-def restore_at_a_terminal(cluster, name, at, typed, temporary):
+def restore_at_a_terminal(cluster, name, at, typed):
     ours, theirs = pty.openpty()
     with open(ours, "wb", 0) as keyboard, open(theirs, "rb") as terminal:
         keyboard.write(f"{typed}\n".encode())
         return subprocess.run([BINARY, "volume", "restore", name, "--at", at, "--url", urls_of(cluster)], text=True,
-                              stdin=terminal, capture_output=True, env=environment(TMPDIR=str(temporary)),
-                              timeout=5 * PATIENCE_S)
+                              stdin=terminal, capture_output=True, env=environment(), timeout=5 * PATIENCE_S)
 
 
 def test_a_restore_asks_and_its_fork_has_every_acknowledged_write(backed_up, name, host, standby, tmp_path):
@@ -173,15 +172,14 @@ def test_a_restore_asks_and_its_fork_has_every_acknowledged_write(backed_up, nam
     quorate(backed_up, "volume", "export", name, tmp_path / "then", "--at", at)
     assert os.listdir(tmp_path / "then") == ["file"] and (tmp_path / "then/file").read_text() == "then\n"
 
-    (temporary := tmp_path / "temporary").mkdir()
     assert "Add --yes" in refusal(backed_up, "restore", name, "--at", at)
-    assert "Nothing was restored" in restore_at_a_terminal(backed_up, name, at, "yes", temporary).stderr
+    assert "Nothing was restored" in restore_at_a_terminal(backed_up, name, at, "yes").stderr
     assert forks_of(backed_up, name) == []
-    done = restore_at_a_terminal(backed_up, name, at, name, temporary)
+    done = restore_at_a_terminal(backed_up, name, at, name)
     assert done.returncode == 0, done.stderr
     assert any(each.is_mounted() for each in hosts), done.stderr
     (fork,) = forks_of(backed_up, name)
-    assert fork in done.stdout and os.listdir(temporary) == []
+    assert fork in done.stdout
     assert wait_any_owner(*hosts).shell("cat *") == "then\n"
     quorate(backed_up, "volume", "export", fork, tmp_path / "now")
     assert acknowledged(*hosts) <= set((tmp_path / "now/second").read_text().split())

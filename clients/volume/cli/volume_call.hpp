@@ -27,6 +27,6 @@ struct VolumeCall : ServerFlags {
 Result<void> leave_volume(VolumeCall& call);
 Result<void> list_files(VolumeCall& call, const FoundVolume& volume);
 Result<void> move_volume(VolumeCall& call, const FoundVolume& volume);
-Result<void> restore_volume(VolumeCall& call, const FoundVolume& volume);
+Result<void> restore_volume(VolumeCall& call);
 
 }  // namespace quorate::volume

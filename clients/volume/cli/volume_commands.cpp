@@ -32,7 +32,7 @@ Result<void> print_volume_list(VolumeCall& call) {
 Result<void> export_files(VolumeCall& call) {
   if (auto empty = check_export_directory(call.path); !empty) return empty;
   const Interruption interruption(call.server.is_cancelled);
-  VolumeFork past(call.server, call.name, "temporary");
+  VolumeFork past(call.server, call.name);
   const Result<FoundVolume> found =
       call.at.empty() ? find_volume(call.server.cluster(), call.name, end_of_patience())
                       : past.create(call.at);
@@ -54,7 +54,7 @@ Result<void> on_found_volume(VolumeCall& call) {
 
 Result<void> restore_if_found(VolumeCall& call) {
   auto found = find_volume(call.server.cluster(), call.name, end_of_patience());
-  if (found) return restore_volume(call, *found);
+  if (found) return restore_volume(call);
   if (found.error().reason == ErrorReason::unknown_database) {
     found.error().message += " If it was deleted, run `quorate db create " + call.name +
                              " --from " + call.name + " --at " + call.at + "`.";

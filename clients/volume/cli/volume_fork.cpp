@@ -8,8 +8,8 @@
 
 namespace quorate::volume {
 
-VolumeFork::VolumeFork(const ApiClient& server, const std::string& volume, std::string_view purpose)
-    : volume_(volume), name_(new_fork_name(volume, purpose)) {
+VolumeFork::VolumeFork(const ApiClient& server, const std::string& volume)
+    : volume_(volume), name_(new_fork_name(volume, "temporary")) {
   server_.continue_from(server);
 }
 
@@ -27,15 +27,14 @@ VolumeFork::~VolumeFork() {
 Result<FoundVolume> VolumeFork::create(const std::string& at) {
   // A read is retried on all nodes, and so finds one that serves.
   if (auto found = server_.send("GET", "/v1/databases?limit=1"); !found) return fail(found);
-  JsonTree body{{"from", volume_}};
-  if (!at.empty()) body["at"] = point_in_time(at);
+  const JsonTree body{{"from", volume_}, {"at", point_in_time(at)}};
   const auto usual_time = std::exchange(server_.options.time, kCopyPatience);
   const Result<JsonTree> created = server_.send("PUT", path_of_database(name_), body);
   server_.options.time = usual_time;
   must_delete_ = created || created.error().outcome != Outcome::not_applied;
   if (!created) return fail(created);
   Result<FoundVolume> found = find_volume(server_.cluster(), name_, end_of_patience());
-  if (!found && !at.empty() && found.error().reason == ErrorReason::not_a_volume)
+  if (!found && found.error().reason == ErrorReason::not_a_volume)
     found.error().message = "At " + at + ", the database " + volume_ + " was not a volume.";
   return found;
 }

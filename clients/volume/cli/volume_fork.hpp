@@ -1,5 +1,5 @@
-// A fork of a volume, which is deleted with this object unless it is kept. Calls block. They cannot
-// be cancelled, because the server might still complete the fork afterwards.
+// A temporary fork of a volume, which is deleted with this object. Calls block. They cannot be
+// cancelled, because the server might still complete the fork afterwards.
 #pragma once
 
 #include <string>
@@ -11,15 +11,12 @@ namespace quorate::volume {
 
 class VolumeFork {
  public:
-  // See new_fork_name().
-  VolumeFork(const ApiClient& server, const std::string& volume, std::string_view purpose);
+  VolumeFork(const ApiClient& server, const std::string& volume);
   // Prints a warning if the fork stays.
   ~VolumeFork();
 
-  // `at` is a time, an index, or empty for the present.
+  // `at` is a time or an index.
   Result<FoundVolume> create(const std::string& at);
-  void keep() { must_delete_ = false; }
-  const std::string& name() const { return name_; }
 
  private:
   ApiClient server_;

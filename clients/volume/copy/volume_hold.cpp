@@ -3,7 +3,6 @@
 namespace quorate::volume {
 
 VolumeHold::~VolumeHold() {
-  if (is_abandoned_) return;
   if (has_taken_) {
     [[maybe_unused]] const Result<StepOutcome> released = link_.step({ReleaseStep{.mount = id()}});
   }

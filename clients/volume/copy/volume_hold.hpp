@@ -1,4 +1,4 @@
-// Owns a volume for an import or a restore, under a lease, so that no host runs its command.
+// Owns a volume for an import, under a lease, so that no host runs its command.
 //
 // Threads: one. Calls block.
 #pragma once
@@ -21,8 +21,6 @@ class VolumeHold {
   Result<void> start(const std::string& purpose);
   // Takes the volume, unless another owner's lease lasts. Returns the state afterwards.
   Result<VolumeState> try_take();
-  // The destructor then lets the lease run out instead.
-  void abandon() { is_abandoned_ = true; }
 
   MountId id() const { return lease_.owner().mount; }
   bool owns(const VolumeState& state) const { return state.owner.mount == id(); }
@@ -31,7 +29,6 @@ class VolumeHold {
   ClusterClient cluster_;
   PatientLink link_;
   std::atomic<bool> has_taken_ = false;
-  bool is_abandoned_ = false;
   fuse::MountLease lease_;
 };
 

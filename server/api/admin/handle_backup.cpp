@@ -129,7 +129,7 @@ HandlerResult post_restore(const ClusterServices& services, const ServedDatabase
   if (auto received = co_await base->receive(); !received) co_return fail(received);
   if (auto same = check_same_kind(*info, *base); !same) co_return fail(same);
   RestoreFork fork(services, served, request);
-  if (auto saved = co_await fork.save(*info); !saved) co_return fail(saved);
+  if (auto saved = co_await fork.save(); !saved) co_return fail(saved);
   PendingBase::BeforeEnd watch = std::bind_front(&RestoreFork::watch, &fork);
   Result<std::uint64_t> index = co_await install_base(served, request, *base, std::move(watch));
   if (index || index.error().outcome != Outcome::not_applied) {
@@ -140,11 +140,10 @@ HandlerResult post_restore(const ClusterServices& services, const ServedDatabase
       co_return fail(added);
     }
   }
-  if (!index && !fork.name().empty())
-    index.error().message += " The former data is in the database " + fork.name() + ".";
+  if (!index) index.error().message += " The former data is in the database " + fork.name() + ".";
   if (!index) co_return fail(index);
   JsonTree body{{"index", *index}, {"bytes", base->source_bytes()}};
-  if (!fork.name().empty()) body["fork"] = fork.name();
+  body["fork"] = fork.name();
   co_return HttpResponse{.index = *index, .body = to_text(body)};
 }
 

@@ -2,13 +2,10 @@
 
 #include <spdlog/spdlog.h>
 
-#include <algorithm>
 #include <utility>
 
-#include "common/volumes/restore_report.hpp"
 #include "core/storage/disk.hpp"
 #include "server/api/admin/base_installation.hpp"
-#include "server/api/mount_list.hpp"
 #include "server/http/async_waiting.hpp"
 
 namespace quorate {
@@ -24,16 +21,7 @@ Result<void> report(const std::string& lack) {
 
 }  // namespace
 
-boost::asio::awaitable<Result<void>> RestoreFork::save(const DatabaseInfo& info) {
-  if (info.is_volume) {
-    const Result<MountList> hosts =
-        co_await call_mounts(services_, {}, services_.limits.core.default_timeout);
-    const auto is_restore = [](const MountReport& host) {
-      return host.directory == volume::kRestoreDirectory && !is_silent(host);
-    };
-    if (hosts && std::ranges::any_of(reports_of(*hosts, info.id), is_restore))
-      co_return Result<void>();
-  }
+boost::asio::awaitable<Result<void>> RestoreFork::save() {
   saved_index_ = served_.access.database.applied_index();
   Result<std::string> fork = co_await fork_before_restore(services_, request_, served_.name);
   if (fork) {
@@ -48,7 +36,6 @@ boost::asio::awaitable<Result<void>> RestoreFork::save(const DatabaseInfo& info)
 }
 
 void RestoreFork::watch(const RestoreEnd& end, Deadline deadline) {
-  if (name_.empty()) return;
   replaced_file_ = served_.process.uploads.log + ".replaced-" + to_string(end.token);
   std::promise<Result<bool>> written;
   is_file_written_ = written.get_future();

@@ -19,16 +19,14 @@ class RestoreFork {
               const HttpRequest& request)
       : services_(services), served_(served), request_(request) {}
 
-  // Saves nothing if `quorate volume restore` holds the volume, because that command has saved a
-  // fork itself. Errors: those of create_database().
-  boost::asio::awaitable<Result<void>> save(const DatabaseInfo& info);
+  // Errors: those of create_database().
+  boost::asio::awaitable<Result<void>> save();
   // Call it before this end of the restore is sent.
   void watch(const RestoreEnd& end, Deadline deadline);
   // Call it if the restore may have been applied. A failure leaves the fork as it is. Errors:
   // io_error, which says where those writes are.
   boost::asio::awaitable<Result<void>> add_later_writes();
 
-  // Empty if there is no fork.
   const std::string& name() const { return name_; }
 
  private:
