@@ -46,7 +46,7 @@ class Catalog {
   DatabasePage page(const DatabaseFilter& filter) const;
 
   // False for an empty catalog, and for one that was stored before ClusterFormat::catalog. See
-  // core/legacy/state_in_main.hpp.
+  // core/catalog/state_in_main.hpp.
   bool knows_cluster() const { return knows_cluster_; }
   const ClusterRecord& cluster() const { return cluster_; }
   // Replaces the record. Changes that apply() has taken while there was none are applied to it.

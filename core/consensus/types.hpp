@@ -37,7 +37,7 @@ enum class EntryKind : std::uint8_t {
   membership = 4,
   // A chunk of a file that is to replace the data, or its end, see core/wire/batch_codec.hpp.
   restore = 5,
-  // A change of the users and tokens that `main` stores, see core/legacy/state_in_main.hpp.
+  // A change of the users and tokens that `main` stores, see core/catalog/state_in_main.hpp.
   accounts = 6,
   // Creates, changes or drops Entry::database, or changes the accounts or the settings. See
   // core/catalog/catalog.hpp.

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/legacy/state_in_main.hpp"
+#include "core/catalog/state_in_main.hpp"
 #include "core/storage/file.hpp"
 
 namespace quorate {

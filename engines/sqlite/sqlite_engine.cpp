@@ -14,7 +14,7 @@
 #include "engines/sqlite/import/node_database.hpp"
 #include "engines/sqlite/import/plain_database.hpp"
 #include "engines/sqlite/import/snapshot_file.hpp"
-#include "engines/sqlite/legacy/row_copy.hpp"
+#include "server/door/rows/row_copy.hpp"
 #include "engines/sqlite/pages/history/mount_notes.hpp"
 #include "engines/sqlite/pages/layout/batch_group.hpp"
 #include "engines/sqlite/read/checked_reader.hpp"

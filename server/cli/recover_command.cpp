@@ -10,7 +10,7 @@
 #include "server/cluster/cluster_files.hpp"
 #include "server/cluster/copy_report.hpp"
 #include "server/cluster/recovery.hpp"
-#include "server/legacy/former_database.hpp"
+#include "server/door/sql/former_database.hpp"
 
 namespace quorate {
 namespace {
@@ -80,7 +80,7 @@ int finish_recovery(const LocalCopy& kept, const std::vector<LocalCopy>& copies,
 
 int run_recover(const RecoverOptions& options, std::istream& in, std::ostream& out) {
   for (const NodeConfig& node : options.cluster.nodes) {
-    if (!legacy::is_former_database(node)) continue;
+    if (!door::is_former_database(node)) continue;
     return refuse(node.database +
                   " was written by Quorate 0.1. Upgrade it first, with `quorate serve`.");
   }

@@ -41,7 +41,7 @@
 #include "server/health/health_notifier.hpp"
 #include "server/history/webhooks/webhook_target.hpp"
 #include "server/http/http_server.hpp"
-#include "server/legacy/sql_log_upgrade.hpp"
+#include "server/door/sql/sql_log_upgrade.hpp"
 #include "server/settings/settings_service.hpp"
 #include "server/telemetry/trace_exporter.hpp"
 
@@ -250,7 +250,7 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
   applied.connect(config);
   if (auto usable = check_webhook_authorities(config.history.webhook_authorities); !usable)
     return report(usable.error());
-  if (auto upgraded = legacy::upgrade_sql_logs(config.cluster, is_ending_signal_pending);
+  if (auto upgraded = door::upgrade_sql_logs(config.cluster, is_ending_signal_pending);
       !upgraded) {
     if (upgraded.error().code != ErrorCode::shutting_down) return report(upgraded.error());
     spdlog::info("{}", upgraded.error().message);

@@ -6,7 +6,7 @@
 
 #include "core/catalog/catalog_file.hpp"
 #include "core/catalog/database_meta.hpp"
-#include "core/legacy/state_in_main.hpp"
+#include "core/catalog/state_in_main.hpp"
 #include "core/storage/file.hpp"
 #include "core/storage/snapshot_files.hpp"
 #include "core/util/unix_time.hpp"

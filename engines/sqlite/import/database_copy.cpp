@@ -8,7 +8,7 @@
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/import/application_mark.hpp"
 #include "engines/sqlite/import/snapshot_file.hpp"
-#include "engines/sqlite/legacy/row_copy.hpp"
+#include "server/door/rows/row_copy.hpp"
 #include "engines/sqlite/schema/schema.hpp"
 
 namespace quorate {

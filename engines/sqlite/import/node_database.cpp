@@ -7,7 +7,7 @@
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/import/plain_database.hpp"
 #include "engines/sqlite/import/snapshot_file.hpp"
-#include "engines/sqlite/legacy/row_copy.hpp"
+#include "server/door/rows/row_copy.hpp"
 #include "engines/sqlite/pages/copy/page_copy.hpp"
 #include "engines/sqlite/schema/schema.hpp"
 

@@ -6,7 +6,7 @@
 #include "core/util/running_digest.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/import/application_mark.hpp"
-#include "engines/sqlite/legacy/cluster_meta.hpp"
+#include "server/door/rows/cluster_meta.hpp"
 #include "engines/sqlite/pages/layout/header_stamp.hpp"
 #include "engines/sqlite/pages/state/copy_state.hpp"
 

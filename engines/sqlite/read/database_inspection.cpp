@@ -7,7 +7,7 @@
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/import/plain_database.hpp"
-#include "engines/sqlite/legacy/cluster_meta.hpp"
+#include "server/door/rows/cluster_meta.hpp"
 #include "engines/sqlite/pages/files/page_file.hpp"
 #include "engines/sqlite/pages/state/state_database.hpp"
 #include "engines/sqlite/schema/schema.hpp"

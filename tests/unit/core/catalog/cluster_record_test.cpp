@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "core/legacy/state_in_main.hpp"
+#include "core/catalog/state_in_main.hpp"
 
 namespace quorate {
 namespace {

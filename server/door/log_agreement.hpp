@@ -14,7 +14,7 @@
 #include "core/node/consensus_driver.hpp"
 #include "core/runtime/thread_executor.hpp"
 
-namespace quorate::legacy {
+namespace quorate::door {
 
 class LogAgreement final : ConsensusListener, MessageReceiver {
  public:
@@ -66,4 +66,4 @@ class LogAgreement final : ConsensusListener, MessageReceiver {
   std::optional<Error> failure_;
 };
 
-}  // namespace quorate::legacy
+}  // namespace quorate::door

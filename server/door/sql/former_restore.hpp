@@ -6,10 +6,10 @@
 #include <filesystem>
 
 #include "core/cluster/cluster_config.hpp"
-#include "server/legacy/former_tables.hpp"
-#include "server/legacy/sql_entries.hpp"
+#include "server/door/sql/former_tables.hpp"
+#include "server/door/sql/sql_entries.hpp"
 
-namespace quorate::legacy {
+namespace quorate::door {
 
 inline std::filesystem::path snapshot_of(const NodeConfig& node) {
   return node.log + ".snapshot";
@@ -24,4 +24,4 @@ Result<bool> apply_restore_step(const NodeConfig& node, const RestoreStep& step,
 // Errors: io_error, disk_full.
 Result<void> install_snapshot(const NodeConfig& node);
 
-}  // namespace quorate::legacy
+}  // namespace quorate::door

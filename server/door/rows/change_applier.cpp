@@ -1,4 +1,4 @@
-#include "engines/sqlite/legacy/change_applier.hpp"
+#include "server/door/rows/change_applier.hpp"
 
 #include <sqlite3.h>
 
@@ -8,7 +8,7 @@
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/base/statement_text.hpp"
-#include "engines/sqlite/legacy/inexact_key.hpp"
+#include "server/door/rows/inexact_key.hpp"
 #include "engines/sqlite/schema/schema.hpp"
 
 namespace quorate {

@@ -1,4 +1,4 @@
-#include "engines/sqlite/legacy/table_shape.hpp"
+#include "server/door/rows/table_shape.hpp"
 
 #include <SQLiteCpp/Statement.h>
 #include <sqlite3.h>
@@ -10,7 +10,7 @@
 #include "core/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
-#include "engines/sqlite/legacy/row_hash.hpp"
+#include "server/door/rows/row_hash.hpp"
 #include "engines/sqlite/schema/indexes.hpp"
 #include "engines/sqlite/schema/table_list.hpp"
 

@@ -9,7 +9,7 @@
 #include "core/cluster/cluster_config.hpp"
 #include "core/consensus/log_store.hpp"
 
-namespace quorate::legacy {
+namespace quorate::door {
 
 struct FormerMeta {
   std::string cluster_id;
@@ -43,4 +43,4 @@ Result<void> apply_entries(const NodeConfig& node, LogStore& log, Index last);
 // that is trusted also gets its indexes on expressions rebuilt.
 Result<void> convert_database(const NodeConfig& node, bool is_trusted);
 
-}  // namespace quorate::legacy
+}  // namespace quorate::door

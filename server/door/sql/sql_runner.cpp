@@ -1,4 +1,4 @@
-#include "server/legacy/sql_runner.hpp"
+#include "server/door/sql/sql_runner.hpp"
 
 #include <sqlite3.h>
 
@@ -13,7 +13,7 @@
 #include "engines/sqlite/base/statement_text.hpp"
 #include "engines/sqlite/connection/sqlite_setup.hpp"
 
-namespace quorate::legacy {
+namespace quorate::door {
 namespace {
 
 constexpr int kBusyTimeoutMs = 2'000;
@@ -234,4 +234,4 @@ Result<StatementResult> SqlRunner::run_statement(const Statement& statement) {
   return result;
 }
 
-}  // namespace quorate::legacy
+}  // namespace quorate::door

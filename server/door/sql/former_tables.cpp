@@ -1,4 +1,4 @@
-#include "server/legacy/former_tables.hpp"
+#include "server/door/sql/former_tables.hpp"
 
 #include <SQLiteCpp/Column.h>
 #include <SQLiteCpp/Statement.h>
@@ -6,7 +6,7 @@
 
 #include <utility>
 
-namespace quorate::legacy {
+namespace quorate::door {
 namespace {
 
 constexpr const char* kColumns =
@@ -109,4 +109,4 @@ void convert_tables(SQLite::Database& database) {
              row);
 }
 
-}  // namespace quorate::legacy
+}  // namespace quorate::door

@@ -1,4 +1,4 @@
-#include "server/legacy/former_restore.hpp"
+#include "server/door/sql/former_restore.hpp"
 
 #include <SQLiteCpp/Column.h>
 #include <sqlite3.h>
@@ -8,9 +8,9 @@
 #include "core/storage/file.hpp"
 #include "core/storage/links.hpp"
 #include "core/util/running_digest.hpp"
-#include "server/legacy/sql_runner.hpp"
+#include "server/door/sql/sql_runner.hpp"
 
-namespace quorate::legacy {
+namespace quorate::door {
 namespace {
 
 namespace fs = std::filesystem;
@@ -145,4 +145,4 @@ Result<void> install_snapshot(const NodeConfig& node) {
   return sync_directory(directory_of(snapshot_of(node)));
 }
 
-}  // namespace quorate::legacy
+}  // namespace quorate::door

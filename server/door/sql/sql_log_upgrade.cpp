@@ -1,4 +1,4 @@
-#include "server/legacy/sql_log_upgrade.hpp"
+#include "server/door/sql/sql_log_upgrade.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -13,11 +13,11 @@
 #include "core/storage/log_rescue.hpp"
 #include "core/wire/memory_transport.hpp"
 #include "server/cluster/member_endpoint.hpp"
-#include "server/legacy/former_node.hpp"
-#include "server/legacy/log_agreement.hpp"
+#include "server/door/sql/former_node.hpp"
+#include "server/door/log_agreement.hpp"
 #include "server/peer/peer_endpoint.hpp"
 
-namespace quorate::legacy {
+namespace quorate::door {
 namespace {
 
 using Clock = std::chrono::steady_clock;
@@ -187,4 +187,4 @@ Result<void> upgrade_sql_logs(const ClusterConfig& config, const StopCheck& is_s
                                   : upgrade_member(config, nodes, is_stopping);
 }
 
-}  // namespace quorate::legacy
+}  // namespace quorate::door

@@ -7,9 +7,9 @@
 
 #include "core/cluster/cluster_config.hpp"
 #include "core/storage/file_log_store.hpp"
-#include "server/legacy/former_database.hpp"
+#include "server/door/sql/former_database.hpp"
 
-namespace quorate::legacy {
+namespace quorate::door {
 
 class FormerNode {
  public:
@@ -48,4 +48,4 @@ class FormerNode {
   std::unique_ptr<FileLogStore> log_;
 };
 
-}  // namespace quorate::legacy
+}  // namespace quorate::door

@@ -1,4 +1,4 @@
-#include "server/legacy/log_agreement.hpp"
+#include "server/door/log_agreement.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -6,7 +6,7 @@
 #include "core/node/node.hpp"
 #include "core/wire/batch_codec.hpp"
 
-namespace quorate::legacy {
+namespace quorate::door {
 
 Result<bool> LogAgreement::advance() {
   std::unique_lock lock(mutex_);
@@ -89,4 +89,4 @@ void LogAgreement::receive(Message message) {
     driver_->receive(std::move(message.from), message.instance, std::move(*raft));
 }
 
-}  // namespace quorate::legacy
+}  // namespace quorate::door

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "engines/sqlite/base/raw_statement.hpp"
-#include "engines/sqlite/legacy/table_shape.hpp"
+#include "server/door/rows/table_shape.hpp"
 
 namespace quorate {
 

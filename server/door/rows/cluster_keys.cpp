@@ -1,4 +1,4 @@
-#include "engines/sqlite/legacy/cluster_keys.hpp"
+#include "server/door/rows/cluster_keys.hpp"
 
 #include <SQLiteCpp/Column.h>
 #include <SQLiteCpp/Database.h>

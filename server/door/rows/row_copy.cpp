@@ -1,4 +1,4 @@
-#include "engines/sqlite/legacy/row_copy.hpp"
+#include "server/door/rows/row_copy.hpp"
 
 #include <SQLiteCpp/Backup.h>
 #include <sqlite3.h>

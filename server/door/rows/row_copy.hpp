@@ -9,9 +9,9 @@
 #include <vector>
 
 #include "engines/common/value_digest.hpp"
-#include "engines/sqlite/legacy/change_applier.hpp"
-#include "engines/sqlite/legacy/cluster_keys.hpp"
-#include "engines/sqlite/legacy/cluster_meta.hpp"
+#include "server/door/rows/change_applier.hpp"
+#include "server/door/rows/cluster_keys.hpp"
+#include "server/door/rows/cluster_meta.hpp"
 #include "engines/sqlite/pages/copy/replica.hpp"
 #include "engines/sqlite/pages/files/file_watch.hpp"
 

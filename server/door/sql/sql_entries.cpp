@@ -1,10 +1,10 @@
-#include "server/legacy/sql_entries.hpp"
+#include "server/door/sql/sql_entries.hpp"
 
 #include <utility>
 
 #include "core/wire/transaction_codec.hpp"
 
-namespace quorate::legacy {
+namespace quorate::door {
 namespace {
 
 constexpr std::uint8_t kVersionWithoutKeys = 1;
@@ -78,4 +78,4 @@ Result<RestoreStep> decode_restore_step(std::string_view payload) {
   return if_complete(in, std::move(step));
 }
 
-}  // namespace quorate::legacy
+}  // namespace quorate::door

@@ -10,7 +10,7 @@
 
 #include "core/data/transaction.hpp"
 
-namespace quorate::legacy {
+namespace quorate::door {
 
 class SqlRunner {
  public:
@@ -40,4 +40,4 @@ class SqlRunner {
   SQLite::Database database_;
 };
 
-}  // namespace quorate::legacy
+}  // namespace quorate::door

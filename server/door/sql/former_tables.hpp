@@ -11,7 +11,7 @@
 #include "core/cluster/position.hpp"
 #include "core/wire/outcome_codec.hpp"
 
-namespace quorate::legacy {
+namespace quorate::door {
 
 // The row of `_cluster_meta`.
 struct MetaRow {
@@ -42,4 +42,4 @@ void remove_expired_keys(SQLite::Database& database, std::int64_t now_us, std::s
 // Replaces `_cluster_meta` by the table of 0.2. `_cluster_keys` is the same in both.
 void convert_tables(SQLite::Database& database);
 
-}  // namespace quorate::legacy
+}  // namespace quorate::door

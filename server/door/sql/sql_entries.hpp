@@ -9,7 +9,7 @@
 
 #include "core/data/transaction.hpp"
 
-namespace quorate::legacy {
+namespace quorate::door {
 
 // A transaction with everything that makes it come out equal on every node.
 struct SeededTransaction {
@@ -42,4 +42,4 @@ Result<SqlBatch> decode_sql_batch(std::string_view payload);
 Result<ConsistencyMode> decode_mode_change(std::string_view payload);
 Result<RestoreStep> decode_restore_step(std::string_view payload);
 
-}  // namespace quorate::legacy
+}  // namespace quorate::door

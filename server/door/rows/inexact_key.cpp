@@ -1,4 +1,4 @@
-#include "engines/sqlite/legacy/inexact_key.hpp"
+#include "server/door/rows/inexact_key.hpp"
 
 #include <cmath>
 #include <limits>
@@ -6,7 +6,7 @@
 
 #include "core/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
-#include "engines/sqlite/legacy/row_hash.hpp"
+#include "server/door/rows/row_hash.hpp"
 
 namespace quorate {
 namespace {

@@ -1,4 +1,4 @@
-#include "server/legacy/former_node.hpp"
+#include "server/door/sql/former_node.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -9,7 +9,7 @@
 #include "server/cluster/cluster_files.hpp"
 #include "server/cluster/file_access.hpp"
 
-namespace quorate::legacy {
+namespace quorate::door {
 namespace {
 
 constexpr const char* kRejoin =
@@ -138,4 +138,4 @@ std::unexpected<Error> FormerNode::refusal(const Error& error) const {
                               ") cannot be upgraded from Quorate 0.1: " + error.message);
 }
 
-}  // namespace quorate::legacy
+}  // namespace quorate::door

@@ -1,4 +1,4 @@
-#include "server/legacy/former_database.hpp"
+#include "server/door/sql/former_database.hpp"
 
 #include <SQLiteCpp/Column.h>
 #include <SQLiteCpp/Statement.h>
@@ -14,10 +14,10 @@
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/connection/sqlite_setup.hpp"
 #include "engines/sqlite/pages/layout/own_row.hpp"
-#include "server/legacy/former_restore.hpp"
-#include "server/legacy/sql_runner.hpp"
+#include "server/door/sql/former_restore.hpp"
+#include "server/door/sql/sql_runner.hpp"
 
-namespace quorate::legacy {
+namespace quorate::door {
 namespace {
 
 namespace fs = std::filesystem;
@@ -244,4 +244,4 @@ Result<void> convert_database(const NodeConfig& node, bool is_trusted) {
   });
 }
 
-}  // namespace quorate::legacy
+}  // namespace quorate::door

@@ -8,7 +8,7 @@
 #include <string>
 
 #include "core/data/value_bytes.hpp"
-#include "engines/sqlite/legacy/table_shape.hpp"
+#include "server/door/rows/table_shape.hpp"
 
 namespace quorate {
 

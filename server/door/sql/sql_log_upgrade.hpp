@@ -9,7 +9,7 @@
 #include "core/cluster/cluster_config.hpp"
 #include "core/util/error.hpp"
 
-namespace quorate::legacy {
+namespace quorate::door {
 
 // Does nothing unless a node has such files. Blocks until
 // a majority of the voters takes part, for ten minutes at most. Errors: shutting_down
@@ -17,4 +17,4 @@ namespace quorate::legacy {
 Result<void> upgrade_sql_logs(const ClusterConfig& config,
                               const std::function<bool()>& is_stopping);
 
-}  // namespace quorate::legacy
+}  // namespace quorate::door

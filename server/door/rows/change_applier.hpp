@@ -13,8 +13,8 @@
 #include "core/data/changes.hpp"
 #include "core/storage/replicated_engine.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
-#include "engines/sqlite/legacy/row_hash.hpp"
-#include "engines/sqlite/legacy/table_shape.hpp"
+#include "server/door/rows/row_hash.hpp"
+#include "server/door/rows/table_shape.hpp"
 
 namespace quorate {
 

@@ -1,4 +1,4 @@
-#include "engines/sqlite/legacy/cluster_meta.hpp"
+#include "server/door/rows/cluster_meta.hpp"
 
 #include <SQLiteCpp/Database.h>
 #include <sqlite3.h>

@@ -1,4 +1,4 @@
-#include "engines/sqlite/legacy/row_hash.hpp"
+#include "server/door/rows/row_hash.hpp"
 
 #include <xxhash.h>
 

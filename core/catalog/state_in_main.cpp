@@ -1,4 +1,4 @@
-#include "core/legacy/state_in_main.hpp"
+#include "core/catalog/state_in_main.hpp"
 
 #include <utility>
 
