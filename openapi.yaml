@@ -3287,9 +3287,6 @@ paths:
 
         A taken name gets 409. But if the same request with the same `Idempotency-Key` has created that database, the
         response is 201 again. The key is remembered for as long as the database exists.
-
-        The first database besides `main` requires every node to run release 0.4 or later, and to be reachable.
-        Earlier releases cannot open the cluster's files afterwards.
       parameters:
         - $ref: '#/components/parameters/DatabaseName'
         - $ref: '#/components/parameters/RequestId'
@@ -4895,7 +4892,7 @@ paths:
         Each node tries the value first. If it is invalid, or a node cannot use it, the response is 400 with the cause.
         `mode` switches as `PUT /v1/cluster/mode` does.
         `backup-to` requires every data node to respond, and setting it resumes paused backups. The change is audited, and
-        needs no restart. In a cluster of an earlier release, it includes `POST /v1/cluster/upgrade`.
+        needs no restart.
       parameters:
         - $ref: '#/components/parameters/SettingName'
         - $ref: '#/components/parameters/RequestId'
@@ -5474,61 +5471,6 @@ paths:
           $ref: '#/components/responses/Unavailable'
         '507':
           $ref: '#/components/responses/DiskFull'
-        default:
-          $ref: '#/components/responses/HttpError'
-
-  /v1/cluster/upgrade:
-    post:
-      tags: [Cluster]
-      operationId: postClusterUpgrade
-      x-permission: admin
-      summary: Finish a rolling upgrade
-      description: |
-        Moves the cluster's users and settings into its catalog. No node can go back to release 0.4 afterwards. The first
-        volume, cluster setting or `database_admin` does the same, and a new cluster begins this way. Every node must be
-        up and run this release; otherwise the response is 503. Repeating the request changes nothing.
-      parameters:
-        - $ref: '#/components/parameters/RequestId'
-      requestBody:
-        required: false
-        content:
-          application/json:
-            schema:
-              $ref: '#/components/schemas/UpgradeRequest'
-            example:
-              timeout_ms: 10000
-      responses:
-        '200':
-          description: The cluster is upgraded.
-          headers:
-            Quorate-Index:
-              $ref: '#/components/headers/QuorateIndex'
-            X-Request-Id:
-              $ref: '#/components/headers/XRequestId'
-          content:
-            application/json:
-              schema:
-                $ref: '#/components/schemas/UpgradeResult'
-              example:
-                index: 4712
-        '400':
-          $ref: '#/components/responses/BadRequest'
-        '401':
-          $ref: '#/components/responses/Unauthenticated'
-        '403':
-          $ref: '#/components/responses/NotPermitted'
-        '413':
-          $ref: '#/components/responses/TooLarge'
-        '415':
-          $ref: '#/components/responses/UnsupportedMediaType'
-        '429':
-          $ref: '#/components/responses/Overloaded'
-        '500':
-          $ref: '#/components/responses/ServerError'
-        '501':
-          $ref: '#/components/responses/NotSupported'
-        '503':
-          $ref: '#/components/responses/Unavailable'
         default:
           $ref: '#/components/responses/HttpError'
 
@@ -8469,8 +8411,7 @@ components:
       type: string
       enum: [none, read, write, admin, database_admin]
       description: |
-        A user whose own role is `database_admin` is an admin of `main`, but not of the cluster. The first one upgrades the
-        cluster, like `POST /v1/cluster/upgrade`. In any other database, it means `admin`.
+        A user whose own role is `database_admin` is an admin of `main`, but not of the cluster. In any other database, it means `admin`.
 
         What the user may do with all tables that `tables` does not name. `write` includes changing the schema, unless
         `tables` takes away a right. An `admin` may do everything in the database, such as restoring it. An admin of
@@ -9384,22 +9325,6 @@ components:
           minimum: 0
           maximum: 99
 
-    UpgradeRequest:
-      type: object
-      description: How long the upgrade may take.
-      additionalProperties: false
-      properties:
-        timeout_ms:
-          $ref: '#/components/schemas/Timeout'
-
-    UpgradeResult:
-      type: object
-      description: An index at which the cluster is upgraded.
-      required: [index]
-      properties:
-        index:
-          $ref: '#/components/schemas/Index'
-
     VerifyRequest:
       type: object
       description: How long the comparison may take.
@@ -9413,9 +9338,6 @@ components:
       description: The cluster as one node sees it.
       required: [cluster_id, mode, term, commit_index, leader, source, nodes]
       properties:
-        upgraded:
-          description: Whether the cluster has the format of `POST /v1/cluster/upgrade`. Always false with PostgreSQL.
-          type: boolean
         cluster_id:
           description: The id that all its databases carry.
           type: string
@@ -9589,7 +9511,7 @@ components:
           type: boolean
         reason:
           description: |
-            Why not: `stopping`, `node_unavailable`, `behind`, `no_leader`, `leader_silent`, `upgrading`, `no_majority`,
+            Why not: `stopping`, `node_unavailable`, `behind`, `no_leader`, `leader_silent`, `no_majority`,
             `node_required`, `last_copy`, `missing_link` or `disk_full`. For a volume: `unreadable`, `no_owner`,
             `owner_stalled`, `application_starting`, `application_unhealthy` or `application_failing`. Later releases may add reasons.
           type: string

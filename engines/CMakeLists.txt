@@ -7,5 +7,5 @@ target_link_libraries(quorate_engines
   PRIVATE SQLiteCpp SQLite::SQLite3 fmt::fmt PkgConfig::XXHASH PkgConfig::LIBPQ ${RE2_LINK_LIBRARIES})
 target_compile_definitions(quorate_engines PRIVATE SQLITE_ENABLE_PREUPDATE_HOOK)
 compile_together(quorate_engines
-  WARM "memory|postgres|sqlite/(connection|diff|import|legacy/(cluster_keys|table_shape)|undo)")
+  WARM "memory|postgres|sqlite/(connection|diff|import|undo)")
 precompile_headers(quorate_engines)

@@ -41,7 +41,7 @@ endif()
 compile_together(quorate_server
   HOT "http|json|rows"
   WARM "backup|diff|history|http/session_web_socket|libsql|scripts|telemetry"
-  COLD "api/(admin|pages)|backup/stores|cluster|health|history/(undo|webhooks)|joining|legacy|settings")
+  COLD "api/(admin|pages)|backup/stores|cluster|door|health|history/(undo|webhooks)|joining|settings")
 precompile_headers(quorate_server <boost/asio/co_spawn.hpp> <boost/asio/steady_timer.hpp> <common/json/json_tree.hpp>
                    <core/node/node.hpp> <server/api/handler_tools.hpp> <spdlog/spdlog.h>)
 

@@ -94,21 +94,15 @@ command_fuzz_api() {
   exec /usr/bin/python3 -m tests.openapi.fuzz "$@"
 }
 
-# upgrades [REF]: from the last release, or from any since 0.2.
 command_upgrades() {
-  local release=${1:-$LAST_RELEASE} binary file tests=(cluster/test_rolling_upgrade.py)
+  local binary file tests=(cluster/test_rolling_upgrade.py mount/test_upgrade_under_mount.py
+    volume/test_upgrade_under_host.py released/test_both_ways.py)
   setup
   build release quorate
-  binary=$(release_binary "$release")
-  case $release in
-    661975b*) tests=(cluster/test_previous_release.py) ;;
-    de06dacc*) tests+=(cluster/test_first_volume.py cluster/test_databases_upgrade.py) ;;
-    fde1d31b*) tests+=(cluster/test_first_volume.py mount/test_upgrade_under_mount.py) ;;
-    *) tests+=(mount/test_upgrade_under_mount.py volume/test_upgrade_under_host.py) ;;
-  esac
+  binary=$(release_binary "$LAST_RELEASE")
   # One at a time, since each group has a conftest.py of its own.
   for file in "${tests[@]}"; do
-    QUORATE_LAST_RELEASE=$binary QUORATE_PREVIOUS=$binary /usr/bin/python3 -m pytest -q -s -p no:cacheprovider \
+    QUORATE_LAST_RELEASE=$binary /usr/bin/python3 -m pytest -q -s -p no:cacheprovider \
       --timeout "$TEST_TIMEOUT_S" "tests/$file"
   done
 }

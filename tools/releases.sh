@@ -1,15 +1,6 @@
 # shellcheck shell=bash
 # Builds the servers of earlier releases from git history, for the tests of upgrades.
 
-# unpack_release COMMIT DIRECTORY: the scripts of 0.3 and 0.4 take whichever SQLite Debian testing has, so ours replaces
-# them. These releases apply their own patches.
-unpack_release() {
-  git archive "$1" | tar -x -C "$2"
-  if grep -qs from_debian "$2/tools/sqlite_source.sh"; then
-    printf '#!/usr/bin/env bash\nexec %q --security-only "$@"\n' "$PWD/tools/sqlite_source.sh" >"$2/tools/sqlite_source.sh"
-  fi
-}
-
 # kept_release REF: prints where that commit's server is, once it is built.
 kept_release() {
   echo "${XDG_CACHE_HOME:-$HOME/.cache}/quorate/releases/$(git rev-parse "$1^{commit}")-debian$(debian_version)/quorate"
@@ -23,10 +14,9 @@ release_binary() {
   kept=$(kept_release "$commit")
   if [[ ! -x $kept ]]; then
     echo "dev: building the release $1" >&2
-    [[ $commit != 661975b* ]] || install_packages librhonabwy-dev >&2
     rm -rf "$source"
     mkdir -p "$source" "${kept%/*}"
-    unpack_release "$commit" "$source"
+    git archive "$commit" | tar -x -C "$source"
     (cd "$source" && cmake --preset release -DCMAKE_CXX_FLAGS_RELEASE=-O0 &&
       cmake --build --preset release -j "$(nproc)" --target quorate) >"$(log_file former)" 2>&1 ||
       { tail -n 40 "$(log_file former)" >&2; die "cannot build the release $1"; }

@@ -1,16 +1,15 @@
 #!/usr/bin/env bash
-# usage: tools/sqlite_source.sh [--plain|--security-only] DIRECTORY
+# usage: tools/sqlite_source.sh [--plain] DIRECTORY
 #        tools/sqlite_source.sh --version
 #
-# Puts sqlite3.c and sqlite3.h into DIRECTORY, with the patches in engines/sqlite/patches, with none, or only with the
-# security fixes. Files that are up to date are left alone.
+# Puts sqlite3.c and sqlite3.h into DIRECTORY, with the patches in engines/sqlite/patches, or with none.
+# Files that are up to date are left alone.
 #
 # The amalgamation comes from the archive that QUORATE_SQLITE_SOURCE names, or else from an npm package, and is kept in
 # ~/.cache/quorate/sqlite. Every call checks it against the checksums below, and nothing overrides them.
 # That archive is the npm package, or sqlite.org's complete source. The amalgamation there lacks DELETE ... LIMIT.
 #
-# To move to another version, change the pins, adapt the patches, and run .ci/full and `./dev fuzz-sql`. The builds of
-# releases 0.3 and 0.4 in releases.sh must keep 3.53.4.
+# To move to another version, change the pins, adapt the patches, and run .ci/full and `./dev fuzz-sql`.
 set -euo pipefail
 
 readonly VERSION=3.53.4
@@ -85,7 +84,6 @@ main() {
 case $#:${1:-} in
   1:--version) echo "$VERSION" ;;
   1:[!-]*) main "$1" "$PATCHES"/*.diff ;;
-  2:--security-only) main "$2" "$PATCHES"/*-security.diff ;;
   2:--plain) main "$2" ;;
-  *) die "usage: tools/sqlite_source.sh [--plain|--security-only] DIRECTORY" ;;
+  *) die "usage: tools/sqlite_source.sh [--plain] DIRECTORY" ;;
 esac

@@ -42,14 +42,14 @@ void fields(auto& visit, Like<CatalogEnd> auto& m) {
 namespace {
 
 constexpr std::uint8_t kCatalogVersion = 1;
-// Written only with ClusterFormat::catalog, because release 0.4 refuses it.
+// Adds volumes and the ClusterRecord.
 constexpr std::uint8_t kCatalogVersionOfState = 2;
 
 template <typename... T>
-std::string encode_versioned(bool is_upgraded, const T&... values) {
+std::string encode_versioned(bool has_state, const T&... values) {
   Encoder out;
-  wire::Writer writer(out, is_upgraded ? wire::kVersionOfVolumes : 0);
-  writer(is_upgraded ? kCatalogVersionOfState : kCatalogVersion, values...);
+  wire::Writer writer(out, has_state ? wire::kVersionOfVolumes : 0);
+  writer(has_state ? kCatalogVersionOfState : kCatalogVersion, values...);
   return out.take();
 }
 
@@ -131,8 +131,6 @@ void Catalog::set_cluster(ClusterRecord cluster) {
   knows_cluster_ = true;
   cluster_ = std::move(cluster);
   for (const auto& [index, change] : std::exchange(early_changes_, {})) {
-    // Only an upgraded cluster has such entries.
-    cluster_.membership.format = ClusterFormat::catalog;
     // The record includes it already, or every node has refused it.
     [[maybe_unused]] const Result<void> changed = cluster_.change(change, index);
   }
@@ -140,6 +138,7 @@ void Catalog::set_cluster(ClusterRecord cluster) {
 
 void Catalog::begin_cluster(const Membership& membership) {
   cluster_.set_membership(membership);
+  cluster_.membership.format = kNewestFormat;
 }
 
 void Catalog::drop_databases() {
@@ -227,11 +226,9 @@ void Catalog::add(DatabaseRecord record) {
 }
 
 std::string Catalog::encode() const {
-  const bool has_volumes =
-      std::ranges::any_of(records_, [](const auto& each) { return each.second.info.is_volume; });
   wire::CatalogEnd end;
-  if (cluster_.membership.format >= ClusterFormat::catalog) end.cluster = cluster_;
-  return encode_versioned(has_volumes || end.cluster, position_, records_,
+  if (knows_cluster_) end.cluster = cluster_;
+  return encode_versioned(true, position_, records_,
                           std::vector(drop_order_.begin(), drop_order_.end()), end);
 }
 

@@ -45,13 +45,12 @@ class Catalog {
   // Leaves all sizes at 0.
   DatabasePage page(const DatabaseFilter& filter) const;
 
-  // False for an empty catalog, and for one that was stored before ClusterFormat::catalog. See
-  // core/catalog/state_in_main.hpp.
+  // False until set_cluster(), also for a stored one that lacks it. See state_in_main.hpp.
   bool knows_cluster() const { return knows_cluster_; }
   const ClusterRecord& cluster() const { return cluster_; }
   // Replaces the record. Changes that apply() has taken while there was none are applied to it.
   void set_cluster(ClusterRecord cluster);
-  // For a restore or a recovery: the cluster continues with the members of this membership.
+  // For a restore or a recovery: the cluster continues with these members, in the newest format.
   void begin_cluster(const Membership& membership);
   // Forgets all databases, but not as deleted: a node leaves their files alone.
   void drop_databases();
@@ -91,7 +90,7 @@ class Catalog {
 };
 
 // Whether a log that begins after `base`, with this membership, has every entry of the catalog. The
-// first entry of a cluster is never one.
+// first entry of a cluster is never one, nor is any from before it could have further databases.
 inline bool has_whole_catalog(Position base, const Membership& membership) {
   return membership.format < ClusterFormat::databases ||
          (membership.format >= ClusterFormat::catalog && base.index <= 1);

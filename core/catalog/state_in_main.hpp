@@ -1,6 +1,5 @@
-// Release 0.4 stores the cluster's state in the files of `main`, and so does a cluster that may go
-// back to it. Once it has ClusterFormat::catalog, the catalog decides. What `main` has is then a
-// spare copy, for a recovery without the catalog.
+// The files of `main` have a spare copy of the cluster's state. A node takes it from there while it
+// has no catalog with that state: at its first start, in a recovery, and in a restore.
 #pragma once
 
 #include "core/catalog/catalog.hpp"

@@ -417,8 +417,7 @@ Result<void> check_is_next(const Accounts& current, const AccountsChange& change
               "Somebody else has changed the users or tokens at the same time. Try again.");
 }
 
-Result<std::string> accounts_entry(const Accounts& current, std::string_view change,
-                                   bool needs_whole) {
+Result<void> check_accounts_change(const Accounts& current, std::string_view change) {
   const auto decoded = decode_accounts_change(change);
   if (!decoded) return fail(decoded);
   if (auto fits = check_is_next(current, *decoded); !fits) return fail(fits);
@@ -432,10 +431,7 @@ Result<std::string> accounts_entry(const Accounts& current, std::string_view cha
   Accounts next = current;
   next.apply(*decoded);
   if (next.bytes() > kMaxBytes) return too_large("All users and tokens together", kMaxBytes);
-  if (!needs_whole) return std::string(change);
-  std::string whole = encode(next);
-  if (whole.size() <= kMaxEntryBytes) return whole;
-  return too_large("Until the upgrade is complete, all users and tokens together", kMaxEntryBytes);
+  return {};
 }
 
 }  // namespace quorate

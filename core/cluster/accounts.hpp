@@ -1,9 +1,6 @@
 // Who may use a cluster: users, their grants in databases, and tokens that act for them. The log
 // carries each change, and every data node stores the result. Plain values; nothing here checks a
 // password.
-//
-// Release 0.3 cannot decode a grant, a user who has had one, or a token with a database. So these
-// must not be added before the cluster has ClusterFormat::databases.
 #pragma once
 
 #include <compare>
@@ -24,7 +21,7 @@ namespace quorate {
 
 // `read` and `write` apply to all tables of a database that have no exception. An admin may do
 // everything in it. An admin of `main` is an admin of the cluster, and of all its databases.
-// `database_admin` is an admin of `main` alone. It requires ClusterFormat::catalog, and is never in
+// `database_admin` is an admin of `main` alone. It is never in
 // a Grant or a DatabaseRole.
 enum class UserRole : std::uint8_t { none, read, write, admin, database_admin };
 
@@ -111,7 +108,7 @@ struct Token {
 struct AccountsChange {
   // Of the accounts that result from it.
   std::uint64_t version = 0;
-  // All others are removed. Release 0.2 knows only such changes.
+  // All others are removed.
   bool is_whole = false;
   std::map<std::string, std::optional<User>> users = {};
   std::map<std::string, std::optional<Token>> tokens = {};
@@ -194,10 +191,8 @@ std::string join_accounts(std::uint64_t version, const std::vector<std::string>&
 // Error: precondition_failed, unless the change leads to the next version.
 Result<void> check_is_next(const Accounts& current, const AccountsChange& change);
 
-// Checks an encoded change to the current accounts, and returns the payload of its log entry, which
-// is a whole change if `needs_whole`. Errors: precondition_failed (somebody else has changed the
-// accounts), limit_exceeded, corrupt.
-Result<std::string> accounts_entry(const Accounts& current, std::string_view change,
-                                   bool needs_whole);
+// Checks an encoded change to the current accounts. Errors: precondition_failed (somebody else has
+// changed the accounts), limit_exceeded, corrupt.
+Result<void> check_accounts_change(const Accounts& current, std::string_view change);
 
 }  // namespace quorate

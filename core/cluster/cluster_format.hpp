@@ -1,13 +1,14 @@
-// Numbers what a cluster stores (docs/internals/formats.md). A format only rises, and the releases
-// before it cannot read it. The numbers are in users' files.
+// Numbers what a cluster stores (docs/internals/formats.md). The numbers are in users' files.
+// Nodes run only in the newest format, to which server/door brings the others.
 #pragma once
 
 #include <cstdint>
+#include <string_view>
 
 namespace quorate {
 
 enum class ClusterFormat : std::uint8_t {
-  // The log has rows, as in release 0.2. server/legacy turns the SQL of 0.1 into this.
+  // The log has rows, or SQL.
   rows = 2,
   // The log has pages. An engine's content is the same in all later formats.
   pages = 3,
@@ -18,5 +19,10 @@ enum class ClusterFormat : std::uint8_t {
 };
 
 inline constexpr ClusterFormat kNewestFormat = ClusterFormat::catalog;
+
+// For a node that finds its cluster running in an earlier format.
+inline constexpr std::string_view kWaysToUpgrade =
+    "Either run release 1.0 on every node, run `quorate cluster upgrade` with it, and then upgrade "
+    "node by node; or stop all nodes, and start them all with this release.";
 
 }  // namespace quorate

@@ -61,7 +61,6 @@ struct CatalogChange {
   std::optional<bool> has_webhooks = {};
   // Unix time, set by the leader.
   std::int64_t clock_ms = 0;
-  // The first one upgrades the cluster's format. A leader of release 0.4 ignores it.
   std::optional<bool> is_volume = {};
   // See encode(AccountsChange).
   std::string accounts = {};
@@ -78,7 +77,7 @@ struct DatabaseFilter {
   std::uint32_t limit = 1;
   // Only these, unless this is nullopt.
   std::optional<std::vector<DatabaseId>> ids = {};
-  // Not with `name` or `ids`. A leader of release 0.4 ignores it.
+  // Not with `name` or `ids`.
   bool only_volumes = false;
 };
 

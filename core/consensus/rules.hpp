@@ -142,8 +142,6 @@ enum class Rule {
   bound_clock_steps,
   // A restored file replaces the data only on nodes that have all of it.
   restore_only_whole_files,
-  // The switch to pages waits until every member has announced a release that can read them.
-  switch_waits_for_all,
   // Reopening a log rewrites its last frame, which may never have reached the disk.
   rewrite_last_frame,
   // A node that has lost durable log entries does not vote with what is left.
@@ -160,8 +158,6 @@ enum class Rule {
   give_up_after_two_leaders,
   // Nodes tell the leader which members they cannot reach, so that the status shows it.
   report_missing_links,
-  // The first further database is created only once every member can store it.
-  databases_need_all_members,
   // A database that is opened again runs no write before it has applied what it had proposed.
   wait_for_own_proposals,
   // The outcomes of a database's transactions are remembered after it is closed.
@@ -267,7 +263,6 @@ inline constexpr auto kRules = std::to_array<std::pair<Rule, std::string_view>>(
     {Rule::keep_outcomes_everywhere, "keep_outcomes_everywhere"},
     {Rule::bound_clock_steps, "bound_clock_steps"},
     {Rule::restore_only_whole_files, "restore_only_whole_files"},
-    {Rule::switch_waits_for_all, "switch_waits_for_all"},
     {Rule::rewrite_last_frame, "rewrite_last_frame"},
     {Rule::notice_lost_end, "notice_lost_end"},
     {Rule::allocate_before_accepting, "allocate_before_accepting"},
@@ -276,7 +271,6 @@ inline constexpr auto kRules = std::to_array<std::pair<Rule, std::string_view>>(
     {Rule::refuse_culprits, "refuse_culprits"},
     {Rule::give_up_after_two_leaders, "give_up_after_two_leaders"},
     {Rule::report_missing_links, "report_missing_links"},
-    {Rule::databases_need_all_members, "databases_need_all_members"},
     {Rule::wait_for_own_proposals, "wait_for_own_proposals"},
     {Rule::keep_outcomes_when_closed, "keep_outcomes_when_closed"},
     {Rule::flush_databases_first, "flush_databases_first"},

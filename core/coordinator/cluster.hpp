@@ -36,9 +36,7 @@ class Cluster {
   virtual void set_accounts(const Accounts& accounts, WriteOptions options,
                             Callback<std::uint64_t> done) = 0;
 
-  // Changes the settings, after upgrading the cluster's format if necessary
-  // (ClusterFormat::catalog). An empty change only does that. Errors: node_unavailable (a node is
-  // away, or runs an earlier release), limit_exceeded.
+  // Error: limit_exceeded.
   virtual void change_settings(SettingsChange change, WriteOptions options,
                                Callback<std::uint64_t> done) = 0;
 

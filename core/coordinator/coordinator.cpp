@@ -143,8 +143,7 @@ void MultiDbCoordinator::set_mode(ConsistencyMode mode, WriteOptions options,
 void MultiDbCoordinator::set_accounts(const Accounts& accounts, WriteOptions options,
                                       Callback<std::uint64_t> done) {
   impl_->ask(
-      {.body = AccountsCall{.accounts = encode(accounts.change_since(accounts.version() - 1)),
-                            .result = std::make_shared<const Accounts>(accounts)},
+      {.body = AccountsCall{.accounts = encode(accounts.change_since(accounts.version() - 1))},
        .deadline_us = to_us(options.deadline),
        .done = answer_index(std::move(done)),
        .context = std::move(options.context)});
@@ -286,8 +285,8 @@ std::uint64_t MultiDbCoordinator::applied_index() const {
   return impl_->applied_index(kMainDatabase);
 }
 
-// The error is not_supported if a node has caught up, and only the upgrade or `main` keeps it from
-// being ready. The latter has the reason database_not_open.
+// The error is not_supported, with the reason database_not_open, if a node has caught up, and only
+// `main` keeps it from being ready.
 Result<void> MultiDbCoordinator::check_ready() const {
   if (impl_->draining) return fail(ErrorCode::shutting_down, "The server is stopping.");
   ErrorCode code = ErrorCode::node_unavailable;
@@ -307,9 +306,7 @@ Result<void> MultiDbCoordinator::check_ready() const {
     if (slot.node == nullptr) {
       lacks += "Node " + id + " is down (" + slot.state + "). " + slot.detail;
     } else if (slot.node->has_caught_up()) {
-      if (is_witness || !slot.data->stops_writes()) return {};
-      code = ErrorCode::not_supported;
-      lacks += "Node " + id + " cannot take writes yet.";
+      return {};
     } else if (slot.node->is_stalled()) {
       lacks += "The database of node " + id + " does not respond. Its disk may hang.";
     } else if (lacks_main) {

@@ -5,6 +5,17 @@
 #include "core/coordinator/coordinator_routing.hpp"
 
 namespace quorate {
+namespace {
+
+template <typename Answer>
+auto answer_as(Database::Callback<Answer> done) {
+  return [done = std::move(done)](Result<CallResponse> answer) mutable {
+    if (!answer) return done(fail(answer));
+    done(std::get<Answer>(std::move(*answer)));
+  };
+}
+
+}  // namespace
 
 // Passes each request on to the coordinator, with the id of its database.
 class MultiDbCoordinator::RoutedDatabase final : public Database {
@@ -88,13 +99,7 @@ void MultiDbCoordinator::list_databases(DatabaseFilter filter, WriteOptions opti
                                         Callback<DatabasePage> done) {
   impl_->ask({.body = DatabasesCall{std::move(filter)},
               .deadline_us = to_us(options.deadline),
-              .done =
-                  [done = std::move(done)](Result<CallResponse> answer) mutable {
-                    if (!answer) return done(fail(answer));
-                    // A leader of release 0.3 only confirms that it leads.
-                    auto* page = std::get_if<DatabasePage>(&*answer);
-                    done(page == nullptr ? DatabasePage() : std::move(*page));
-                  },
+              .done = answer_as<DatabasePage>(std::move(done)),
               .context = std::move(options.context)});
 }
 
@@ -102,13 +107,7 @@ void MultiDbCoordinator::call_mounts(MountsCall call, WriteOptions options,
                                      Callback<MountList> done) {
   impl_->ask({.body = std::move(call),
               .deadline_us = to_us(options.deadline),
-              .done =
-                  [done = std::move(done)](Result<CallResponse> answer) mutable {
-                    if (!answer) return done(fail(answer));
-                    // A leader of release 0.3 only confirms that it leads. It has no mounts.
-                    auto* list = std::get_if<MountList>(&*answer);
-                    done(list == nullptr ? MountList() : std::move(*list));
-                  },
+              .done = answer_as<MountList>(std::move(done)),
               .context = std::move(options.context)});
 }
 

@@ -72,7 +72,6 @@ void MultiDbCoordinator::Routing::on_reply(CallReply reply) {
       leaders_clock = std::max(leaders_clock, {sent->term, reply.received_us});
   }
   if (auto* submission = std::get_if<Submission>(&sent->what)) {
-    if (!reply.answer) decode_step_error(submission->transaction, reply.answer.error());
     return on_write_reply(std::move(*submission), std::move(reply.answer));
   }
   on_answer(std::get<Request>(std::move(sent->what)), std::move(reply.answer));

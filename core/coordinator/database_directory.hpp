@@ -24,8 +24,8 @@ class DatabaseDirectory {
   virtual ~DatabaseDirectory() = default;
 
   // Commits the change, and returns the database as it is then; only its id, after a drop. The
-  // caller draws the id of a new one at random. The first creation upgrades the cluster's format.
-  // Errors: those of Catalog::apply(); node_unavailable, if the upgrade lacks a member.
+  // caller draws the id of a new one at random.
+  // Errors: those of Catalog::apply().
   virtual void change_catalog(CatalogChange change, WriteOptions options,
                               Database::Callback<DatabaseInfo> done) = 0;
   // Linearizable.

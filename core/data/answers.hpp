@@ -147,11 +147,9 @@ struct ClusterStatus {
   std::vector<NodeStatus> nodes;
   // nullopt unless the process of `source` keeps a continuous backup.
   std::optional<BackupReport> backup = {};
-  // Why the leader refuses writes whichever nodes run: disk_full, not_supported (they wait for an
-  // upgrade), or node_unavailable (a database that replicates itself lacks standbys).
+  // Why the leader refuses writes whichever nodes run: disk_full, or node_unavailable (a database
+  // that replicates itself lacks standbys).
   std::optional<Error> write_refusal = {};
-  // See ClusterFormat::catalog.
-  bool is_upgraded = false;
 };
 
 struct VerifyReport {

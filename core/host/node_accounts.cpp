@@ -11,13 +11,12 @@ std::shared_ptr<const Accounts> NodeAccounts::current() const {
   return accounts_;
 }
 
-std::optional<std::uint64_t> NodeAccounts::spare_version() const {
+std::uint64_t NodeAccounts::spare_version() const {
   const std::lock_guard lock(mutex_);
   return spare_version_;
 }
 
-void NodeAccounts::set(std::shared_ptr<const Accounts> accounts,
-                       std::optional<std::uint64_t> spare_version) {
+void NodeAccounts::set(std::shared_ptr<const Accounts> accounts, std::uint64_t spare_version) {
   const std::lock_guard lock(mutex_);
   accounts_.swap(accounts);
   spare_version_ = spare_version;

@@ -7,7 +7,6 @@
 #include <cstdint>
 #include <memory>
 #include <mutex>
-#include <optional>
 
 #include "core/cluster/accounts.hpp"
 #include "core/util/shared_value.hpp"
@@ -21,9 +20,9 @@ class NodeAccounts {
   // The version of current(), which costs less. The highest number if there is none.
   std::uint64_t version() const { return version_; }
   bool are_known() const { return version_ != UINT64_MAX; }
-  // The version of the spare copy in `main`; nullopt while `main` has the original.
-  std::optional<std::uint64_t> spare_version() const;
-  void set(std::shared_ptr<const Accounts> accounts, std::optional<std::uint64_t> spare_version);
+  // The version of the spare copy in `main`.
+  std::uint64_t spare_version() const;
+  void set(std::shared_ptr<const Accounts> accounts, std::uint64_t spare_version);
 
   // Replaces rights that were given by older accounts than this node's. Errors: not_permitted, if
   // the client could not log in any more; node_unavailable, if the node lacks the accounts.
@@ -36,7 +35,7 @@ class NodeAccounts {
   // Guarded by mutex_.
   std::shared_ptr<const Accounts> accounts_ = std::make_shared<const Accounts>();
   // Guarded by mutex_.
-  std::optional<std::uint64_t> spare_version_;
+  std::uint64_t spare_version_ = 0;
   // Set after accounts_.
   std::atomic<std::uint64_t> version_ = 0;
 };

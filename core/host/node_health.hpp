@@ -38,16 +38,7 @@ class NodeHealth {
 
   // What operators should know about this node, by what it is about. An empty text withdraws the
   // previous one. While the node is not up, only the text about its state is shown.
-  enum class Topic : std::uint8_t {
-    state,
-    copies,
-    indexes,
-    log,
-    snapshot,
-    space,
-    upgrade,
-    databases
-  };
+  enum class Topic : std::uint8_t { state, copies, indexes, log, snapshot, space, databases };
   void explain(Topic topic, std::string text);
 
  private:

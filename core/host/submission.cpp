@@ -5,7 +5,7 @@
 namespace quorate {
 
 std::size_t size_of(const Transaction& transaction) {
-  // The pointer is left out, so that a transaction meets the same limits on nodes of release 0.4.
+  // The pointer is left out, so that a transaction meets the same limits on nodes of release 1.0.
   constexpr std::size_t kBareStatementBytes = sizeof(Statement) - sizeof(Statement::command);
   std::size_t bytes = sizeof(Submission) + transaction.id.size();
   if (transaction.key) bytes += transaction.key->key.size();

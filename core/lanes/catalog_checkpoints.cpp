@@ -32,12 +32,6 @@ bool CatalogCheckpoints::knows_drop_of(DatabaseId id) const {
   return stored_->was_dropped(id);
 }
 
-void CatalogCheckpoints::begin_at(Position position) {
-  const std::lock_guard lock(mutex_);
-  stored_ = std::make_shared<const Catalog>(position);
-  index_ = position.index;
-}
-
 bool CatalogCheckpoints::is_much(Volume volume) const {
   const CoreLimits& limits = node_.limits();
   return volume.entries >= limits.flush_entries ||

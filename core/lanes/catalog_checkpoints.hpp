@@ -43,8 +43,6 @@ class CatalogCheckpoints {
   Position required_of(const DatabaseRecord& record) const;
   // Whether the stored catalog says that this database is deleted.
   bool knows_drop_of(DatabaseId id) const;
-  // See NodeCatalog::begin_at().
-  void begin_at(Position position);
 
   // Takes each entry that the catalog does, before any lane. `is_for_lane`: a database has to apply
   // it.

@@ -32,19 +32,10 @@ Lane::Lane(const LaneHost& host, LaneOwner& owner, LaneRuntime& runtime, OpenedL
       replica_(replica_host(), std::move(opened.replica), start_),
       feed_(runtime, host.delivered, health_, *this, replica_, start_.applied.index),
       reports_(node_, cluster_, health_, replica_),
-      format_(role_.may_have_rows() ? make_format_switch() : nullptr),
       size_bytes_(replica_.size_bytes()) {
   cluster_.applied = start_.applied;
   health_.explain(NodeHealth::Topic::state, opened.repair_reason);
   role_.on_change(parts_);
-}
-
-std::unique_ptr<FormatSwitch> Lane::make_format_switch() {
-  return std::make_unique<FormatSwitch>(
-      node_, cluster_, health_, static_cast<WriteRouter&>(*this), replica_,
-      FormatSwitch::Options{.hosts_all_members = host_.hosts_all_members,
-                            .part_bytes = host_.part_bytes,
-                            .yield_leadership = [this] { host_.listener.yield_leadership(); }});
 }
 
 ReplicaHost Lane::replica_host() {
@@ -68,7 +59,6 @@ Lane::~Lane() {
   if (was_trusted_ && is_only_data_node(cluster_.membership, node_.id()))
     replica_.put_back_files_on_close();
   std::vector<Submission> untouched = replica_.close_writes();
-  if (format_) format_->start_over();
   replica_.close_reads(database_not_open(node_.id(), "The database was closed. Retry shortly."));
   if (!untouched.empty()) host_.router.give_back(std::move(untouched));
 }
@@ -93,7 +83,6 @@ void Lane::give(LaneDelivery delivery) {
   feed_.expect(delivery.entry.index);
   node_.post([this, delivery = std::move(delivery)]() mutable {
     cluster_.matches = std::move(delivery.matches);
-    if (format_) format_->note_committed(delivery.entry);
     feed_.take(std::move(delivery));
     feed_.feed();
     // While nobody else waits, the client hears of it first.
@@ -163,7 +152,6 @@ void Lane::fetch_snapshot(NodeId leader, Index at_least) {
 }
 
 void Lane::submit(Submission&& submission) {
-  if (format_ && format_->must_wait(submission)) return format_->hold(std::move(submission));
   replica_.submit(std::move(submission));
 }
 
@@ -258,7 +246,6 @@ void Lane::read_news() {
     reports_.clear();
     disks_.on_leadership_change();
     replica_.on_leadership_change();
-    if (format_) format_->start_over();
     if (before.role == Role::leader) replica_.on_leadership_lost();
     if (cluster_.leadership.role == Role::leader) advance_at(cluster_.leadership.term_start);
   }
@@ -326,7 +313,6 @@ void Lane::sweep() {
   if (health_.state() == NodeState::repairing) repair(now);
   if (health_.is_running()) {
     replica_.maintain(now);
-    if (format_) format_->maintain();
     replica_.maintain_engine();
     make_room();
     end_abandoned_batch();
@@ -409,7 +395,6 @@ void Lane::on_down(NodeState state, Error why) {
   const bool ends_node = role_.needs_node_reopened(parts_);
   if (!ends_node) owner_.on_down(node_.database(), state, why);
   replica_.abandon_writes();
-  if (format_) format_->start_over();
   feed_.clear();
   replica_.stop(
       state == NodeState::removed

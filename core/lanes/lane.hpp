@@ -121,7 +121,6 @@ class Lane final : private HealthListener,
   bool holds_writes() const override;
 
   ReplicaHost replica_host();
-  std::unique_ptr<FormatSwitch> make_format_switch();
   void read_news();
   void update_leads();
   void confirm_start();
@@ -153,13 +152,8 @@ class Lane final : private HealthListener,
   Replica replica_;
   LaneFeed feed_;
   LaneReports reports_;
-  // Null unless the database can be from release 0.2.
-  const std::unique_ptr<FormatSwitch> format_;
-  const LaneParts parts_{.replica = replica_,
-                         .cluster = cluster_,
-                         .health = health_,
-                         .disks = disks_,
-                         .format = format_.get()};
+  const LaneParts parts_{
+      .replica = replica_, .cluster = cluster_, .health = health_, .disks = disks_};
 
   // [any]
   SharedCount arrivals_;

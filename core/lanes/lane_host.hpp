@@ -54,7 +54,6 @@ struct LaneOptions {
   Executor& writer;
   MainFiles main_files = {};
   std::function<std::int64_t()> writer_cpu_us = {};
-  bool hosts_all_members = false;
   // Null: free disk space is not checked.
   SpaceReserve* reserve = nullptr;
   // Size of the changes that one log entry holds, approximately.

@@ -31,11 +31,8 @@ void LaneReports::merge() {
   for (auto& [member, report] : cluster_.reports) {
     report.applied = {};
     report.doubt = 0;
-    // It may have this database or not, so it is neither waited for nor taken for damaged. A node
-    // of release 0.4 serves no database while it repairs `main`, whose state it reports.
-    const bool is_away =
-        report.state != NodeState::running && cluster_.membership.format < ClusterFormat::catalog;
-    report.state = report.fetches_databases || is_away ? NodeState::installing : NodeState::running;
+    // It may have this database or not, so it is neither waited for nor taken for damaged.
+    report.state = report.fetches_databases ? NodeState::installing : NodeState::running;
   }
   for (const auto& [member, heard] : of_lanes_) add(member, heard);
 }

@@ -10,7 +10,6 @@
 
 #include "core/host/space_keeper.hpp"
 #include "core/lanes/lane_host.hpp"
-#include "core/legacy/format_switch.hpp"
 #include "core/replica/replica.hpp"
 
 namespace quorate {
@@ -30,8 +29,6 @@ struct LaneParts {
   const ClusterState& cluster;
   const NodeHealth& health;
   const SpaceKeeper& disks;
-  // Null unless LaneRole::may_have_rows().
-  const FormatSwitch* format;
 };
 
 class LaneRole {
@@ -51,8 +48,6 @@ class LaneRole {
   const std::shared_ptr<OutcomeMemory>& outcomes() const { return outcomes_; }
   StallWatch& stall_watch() { return stall_watch_; }
 
-  // Whether the database can be from release 0.2, which had only one.
-  virtual bool may_have_rows() const { return false; }
   // Sets the engine, which has a meta, the snapshots and ReplicaStart::log_base. Blocks.
   virtual Result<void> open_files(OpenedLane& opened);
   // Where the files must be at least. The term is 0 if it is not known.

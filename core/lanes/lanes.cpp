@@ -28,7 +28,6 @@ bool is_worth_opening(const MessageBody& body) {
 
 Lanes::Lanes(const LaneOptions& options, LanesStart start, OpenedLane main)
     : main_start_(start.main.index),
-      has_databases_(start.has_databases),
       taken_(start.delivered),
       catalog_(options.node, options.accounts, catalog_in(start), start.catalog.has_value()),
       checkpoints_(options.node, options.store, options.pool, catalog_),
@@ -43,8 +42,7 @@ Lanes::Lanes(const LaneOptions& options, LanesStart start, OpenedLane main)
   main.record = catalog_.find(kMainDatabase).value();
   table_.adopt(anchor_, std::move(main));
   if (start.catalog) fetch_lacking(*start.catalog);
-  if (start.cluster.membership.format >= ClusterFormat::catalog && !start.is_state_stored)
-    checkpoints_.hurry();
+  if (!start.is_state_stored) checkpoints_.hurry();
 }
 
 // An idle database may not be opened for a long time, and its other copies could go meanwhile.
@@ -64,7 +62,7 @@ void Lanes::fetch_lacking(const StoredCatalog& stored) {
 
 void Lanes::start() {
   for (const OpenLane& lane : table_.all_open()) lane->wake();
-  if (host_.is_active && has_databases_) host_.pool.post([this] { remove_dropped_files(); });
+  if (host_.is_active) host_.pool.post([this] { remove_dropped_files(); });
 }
 
 void Lanes::stop() {
@@ -128,13 +126,7 @@ std::optional<Index> Lanes::take_of_main(const Entry& entry) {
     return std::nullopt;
   }
   if (*is_news) host_.listener.on_cluster_change();
-  if (*is_news && !has_databases_ &&
-      catalog_.cluster()->membership.format >= ClusterFormat::databases) {
-    catalog_.begin_at(taken_);
-    checkpoints_.begin_at(taken_);
-    has_databases_ = true;
-  }
-  if (has_databases_ && catalog_.is_known() && entry.index > catalog_.index()) {
+  if (catalog_.is_known() && entry.index > catalog_.index()) {
     checkpoints_.note(entry, false, 0);
     [[maybe_unused]] const Result<void> moved = catalog_.apply(entry);
   }
@@ -175,14 +167,13 @@ void Lanes::change_catalog(const Entry& entry) {
 // A fetched catalog is ahead of the databases, so witnesses must keep what these still lack.
 Index Lanes::durable() const {
   const Index anchored = anchor_.status().durable;
-  if (!has_databases_) return anchored;
   return is_fetching() ? 0 : std::min(anchored, checkpoints_.index());
 }
 
 // While a database is lacking, the log may be the only place that has its latest changes.
 void Lanes::checkpoint_if_due() {
   const std::int64_t now = host_.node.now_us();
-  if (!host_.is_active || !has_databases_ || !checkpoints_.is_due(now) || lacks_since_us()) return;
+  if (!host_.is_active || !checkpoints_.is_due(now) || lacks_since_us()) return;
   for (const auto& [id, through] : checkpoints_.begin()) table_.flush(id, through);
 }
 
@@ -190,7 +181,7 @@ void Lanes::maintain(std::int64_t now_us, bool is_disk_full) {
   if (is_stopped_) return;
   delivered_.expire(now_us, is_disk_full);
   table_.maintain(now_us);
-  if (!host_.is_active || !has_databases_) return;
+  if (!host_.is_active) return;
   anchor_.pass_others();
   transfer_.maintain(now_us);
   checkpoint_if_due();
@@ -225,9 +216,7 @@ void Lanes::receive(Message message) {
   if (is_stopped_) return;
   if (const auto* request = std::get_if<CatalogRequest>(&message.body)) {
     // Otherwise the state may be that of a `main` that is not trusted.
-    const bool is_sound =
-        host_.is_active || catalog_.cluster()->membership.format < ClusterFormat::catalog;
-    if (has_databases_ && is_sound) transfer_.handle(message.from, *request);
+    if (host_.is_active) transfer_.handle(message.from, *request);
   } else if (auto* copy = std::get_if<CatalogCopy>(&message.body)) {
     transfer_.handle(std::move(*copy));
   } else if (const auto* prepare = std::get_if<PrepareRequest>(&message.body);
@@ -311,17 +300,17 @@ void Lanes::submit(Submission&& submission) {
 // --- health ---
 
 void Lanes::check_catalog_file() {
-  if (host_.is_active && has_databases_ && catalog_.is_known())
+  if (host_.is_active && catalog_.is_known())
     host_.pool.post([this] { checkpoints_.check_file(); });
 }
 
 Result<void> Lanes::put_back_catalog_file() {
-  if (!host_.is_active || !has_databases_ || !catalog_.is_known()) return {};
+  if (!host_.is_active || !catalog_.is_known()) return {};
   return checkpoints_.put_back_file();
 }
 
 void Lanes::check_database_files() {
-  if (!host_.is_active || !has_databases_) return;
+  if (!host_.is_active) return;
   host_.pool.post([this] {
     const auto used = catalog_.read([](const Catalog& catalog) {
       std::vector<DatabaseId> ids;

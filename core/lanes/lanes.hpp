@@ -26,8 +26,6 @@ class Lanes {
   // [control thread] Handles everything that has a deadline.
   void maintain(std::int64_t now_us, bool is_disk_full);
 
-  // See ClusterFormat::databases.
-  bool has_databases() const { return has_databases_; }
   const NodeCatalog& catalog() const { return catalog_; }
   CatalogChanges& changes() { return changes_; }
   CatalogCheckpoints& checkpoints() { return checkpoints_; }
@@ -95,7 +93,6 @@ class Lanes {
   void pass_to_lane(Message message);
 
   const Index main_start_;
-  std::atomic<bool> has_databases_;
   std::atomic<bool> is_stopped_ = false;
   // [consensus] The last entry that take() has had.
   Position taken_;

@@ -28,17 +28,12 @@ Result<LanesStart> load_lanes(DatabaseStore& store, const StoredLog& log, const 
                               Position applied, bool trusts_main, std::optional<Rule> broken) {
   auto stored = read_own_catalog(store, log, main.cluster_id);
   if (!stored) return fail(stored);
-  LanesStart start{.has_databases = stored->has_value() ||
-                                    std::max(main.membership.format, log.membership.format) >=
-                                        ClusterFormat::databases,
-                   .main = applied,
-                   .delivered = applied,
-                   .term = log.hard_state.term};
+  LanesStart start{.main = applied, .delivered = applied, .term = log.hard_state.term};
   if (*stored && ((*stored)->catalog.position().index >= log.base.index ||
                   broken == Rule::notice_older_catalog)) {
     start.catalog = std::move(*stored);
   } else if (has_whole_catalog(log.base, log.membership)) {
-    start.catalog.emplace().catalog = Catalog(start.has_databases ? log.base : applied);
+    start.catalog.emplace().catalog = Catalog(log.base);
   } else {
     start.former = std::move(*stored);
   }

@@ -12,8 +12,6 @@
 namespace quorate {
 
 struct LanesStart {
-  // See ClusterFormat::databases.
-  bool has_databases = false;
   // The last entry that `main` has applied.
   Position main = {};
   // Entries are delivered after this one.

@@ -77,9 +77,7 @@ void LogAnchor::on_change(const LaneParts& lane) {
              .durable = replica.durable(),
              .log_needed_from = replica.log_needed_from(),
              .fetches_snapshot = replica.fetches_snapshot() && lane.health.is_running(),
-             .awaits_space = lane.disks.awaits_space(),
-             .could_lead = lane.format->could_lead(),
-             .stops_writes = lane.format->stops_writes()};
+             .awaits_space = lane.disks.awaits_space()};
 }
 
 void LogAnchor::on_applied(const LaneParts& lane) {

@@ -13,7 +13,7 @@ namespace quorate {
 
 class LogAnchor final : public LaneRole {
  public:
-  // See Replica, SpaceKeeper and FormatSwitch.
+  // See Replica and SpaceKeeper.
   struct Status {
     Position applied = {};
     Digest digest = {};
@@ -26,8 +26,6 @@ class LogAnchor final : public LaneRole {
     std::optional<Index> log_needed_from = {};
     bool fetches_snapshot = false;
     bool awaits_space = false;
-    bool could_lead = true;
-    bool stops_writes = false;
   };
 
   explicit LogAnchor(const LaneHost& host);
@@ -42,7 +40,6 @@ class LogAnchor final : public LaneRole {
   void move_on();
 
  private:
-  bool may_have_rows() const override { return true; }
   Result<void> open_files(OpenedLane& opened) override;
   Position required_of(const OpenedLane& opened) const override {
     return {.index = opened.start.log_base};

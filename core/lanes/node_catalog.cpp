@@ -30,10 +30,8 @@ std::shared_ptr<const ClusterSettings> NodeCatalog::settings() const {
 void NodeCatalog::publish() {
   cluster_ = std::make_shared<const ClusterRecord>(catalog_.cluster());
   std::shared_ptr<const Accounts> accounts(cluster_, &cluster_->accounts);
-  const bool has_state = cluster_->membership.format >= ClusterFormat::catalog;
-  if (has_state && !is_known_ && node_.keeps(Rule::accounts_need_catalog)) accounts.reset();
-  accounts_.set(std::move(accounts),
-                has_state ? std::optional(cluster_->accounts_in_main) : std::nullopt);
+  if (!is_known_ && node_.keeps(Rule::accounts_need_catalog)) accounts.reset();
+  accounts_.set(std::move(accounts), cluster_->accounts_in_main);
 }
 
 Result<bool> NodeCatalog::follow(const Entry& entry) {
@@ -83,12 +81,6 @@ Result<void> NodeCatalog::apply(const Entry& entry) {
 void NodeCatalog::set_last_of_main(Position last) {
   const std::lock_guard lock(mutex_);
   main_.last = last;
-}
-
-void NodeCatalog::begin_at(Position position) {
-  const std::lock_guard lock(mutex_);
-  catalog_ = Catalog(position);
-  catalog_.set_cluster(*cluster_);
 }
 
 Error database_not_open(const NodeId& node, std::string message) {

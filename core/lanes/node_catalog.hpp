@@ -50,8 +50,6 @@ class NodeCatalog {
   void set_last_of_main(Position last);
   // See Catalog::apply().
   Result<void> apply(const Entry& entry);
-  // The log has had no entries of other databases up to here.
-  void begin_at(Position position);
 
  private:
   // These require the mutex.

@@ -127,8 +127,7 @@ Result<void> CallHandler::check_permission(const Call& call) const {
 
 void CallHandler::serve_current(Call call, Index index, std::int64_t deadline_us, Answer done) {
   if (auto may = check_permission(call); !may) return done(fail(may));
-  if (StateChanges::takes(call.body))
-    return state_.serve(std::move(call.body), deadline_us, std::move(done));
+  if (StateChanges::takes(call.body)) return state_.serve(std::move(call.body), std::move(done));
   if (const auto* transfer = std::get_if<TransferCall>(&call.body)) {
     return node_.post([this, to = transfer->to, deadline_us, done = std::move(done)]() mutable {
       members_.transfer(to, deadline_us, std::move(done));
@@ -139,8 +138,7 @@ void CallHandler::serve_current(Call call, Index index, std::int64_t deadline_us
   if ((change != nullptr || listing != nullptr) && !lanes_.catalog().is_known())
     return done(
         fail(ErrorCode::no_leader, "Node " + node_.id() + " lacks the catalog of databases."));
-  if (change != nullptr)
-    return change_catalog(std::move(change->change), deadline_us, std::move(done));
+  if (change != nullptr) return change_catalog(std::move(change->change), std::move(done));
   if (listing != nullptr) return list(std::move(listing->filter), std::move(done));
   // The changes of the mode and the members are entries of `main`.
   const DatabaseId id = is_about_one_database(call.body) ? call.database : kMainDatabase;
@@ -158,25 +156,16 @@ void CallHandler::serve_current(Call call, Index index, std::int64_t deadline_us
   needs_entries ? reads_.when_applied(id, index, deadline_us, std::move(then)) : then({});
 }
 
-void CallHandler::change_catalog(CatalogChange change, std::int64_t deadline_us, Answer done) {
+void CallHandler::change_catalog(CatalogChange change, Answer done) {
   if (!is_kind_for(EntryKind::catalog, change.id) || change.id == kClusterEntry)
     return done(fail(ErrorCode::malformed_request,
                      change.max_bytes ? "The database main cannot have a size limit."
                                       : "The database main cannot be deleted."));
-  if (!lanes_.has_databases() && change.kind != CatalogChange::Kind::create)
-    return done(fail(database_gone()));
-  const ClusterFormat needed =
-      change.is_volume.has_value() ? ClusterFormat::catalog : ClusterFormat::databases;
-  auto propose = [this, change = std::move(change),
-                  done = std::move(done)](Result<WriteReceipt> upgraded) mutable {
-    if (!upgraded) return done(fail(upgraded));
-    lanes_.changes().propose(driver_.leadership().term, std::move(change),
-                             [done = std::move(done)](Result<DatabaseInfo> database) mutable {
-                               if (!database) return done(fail(database));
-                               done(DatabasePage{.databases = {std::move(*database)}});
-                             });
-  };
-  state_.upgrade(needed, deadline_us, std::move(propose));
+  lanes_.changes().propose(driver_.leadership().term, std::move(change),
+                           [done = std::move(done)](Result<DatabaseInfo> database) mutable {
+                             if (!database) return done(fail(database));
+                             done(DatabasePage{.databases = {std::move(*database)}});
+                           });
 }
 
 void CallHandler::list(DatabaseFilter filter, Answer done) {

@@ -40,7 +40,7 @@ class CallHandler {
   void serve_mounts(MountsCall call, std::int64_t deadline_us, Answer done);
   void serve_current(Call call, Index index, std::int64_t deadline_us, Answer done);
   Result<void> check_permission(const Call& call) const;
-  void change_catalog(CatalogChange change, std::int64_t deadline_us, Answer done);
+  void change_catalog(CatalogChange change, Answer done);
   void list(DatabaseFilter filter, Answer done);
 
   const NodeRuntime& node_;

@@ -126,8 +126,7 @@ ClusterStatus status_of(const NodeView& view, const NodeId& viewer, const Timing
                        .commit_index = view.commit,
                        .leader = view.leadership.leader,
                        .source = viewer,
-                       .write_refusal = view.write_refusal,
-                       .is_upgraded = view.membership.format >= ClusterFormat::catalog};
+                       .write_refusal = view.write_refusal};
   if (const auto backup = backup_report().load()) status.backup = *backup;
   for (const Member& member : view.membership.members)
     status.nodes.push_back(status_of_member(member, view, viewer, timing));

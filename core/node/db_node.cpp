@@ -360,8 +360,6 @@ void DbNode::make_room() {
 }
 
 std::optional<Error> DbNode::write_refusal() const {
-  if (stops_writes())
-    return Error{.code = ErrorCode::not_supported, .message = "Writes wait for an upgrade."};
   if (!space_.is_full()) return std::nullopt;
   return Error{.code = ErrorCode::disk_full,
                .message = "The disk of node " + space_.full_node() +

@@ -88,8 +88,6 @@ class DbNode final : public MessageReceiver,
   bool has_applied_all(Index index) const;
   // Whether it has caught up with the log, but cannot use its copy of `main`.
   bool lacks_only_main() const { return !has_main() && is_current(lanes_.delivered().index()); }
-  // Whether writes wait for the switch to pages, as far as this node knows.
-  bool stops_writes() const { return lanes_.anchor().status().stops_writes; }
   NodeCounts counts() const;
   NodeView view() const { return publisher_.view(); }
   ConsensusDriver::View consensus_view() const { return driver_.view(); }

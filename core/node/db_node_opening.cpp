@@ -101,7 +101,6 @@ LaneOptions DbNode::lane_options() {
           .writer = options_.writer,
           .main_files = options_.main_files,
           .writer_cpu_us = options_.writer_cpu_us,
-          .hosts_all_members = options_.hosts_all_members,
           .reserve = options_.space.get(),
           .part_bytes = options_.part_bytes};
 }

@@ -18,15 +18,13 @@ constexpr std::int64_t kBackupStuckUs = 5'000'000;
 // log past that entry before its other databases have it, and it cannot get the entry back from the
 // witness if the first node fails just then.
 bool must_catch_up_by_log(const Membership& membership) {
-  return membership.format >= ClusterFormat::databases &&
-         std::ranges::any_of(membership.members, &Member::witness);
+  return std::ranges::any_of(membership.members, &Member::witness);
 }
 
 }  // namespace
 
 void LogCompactor::hurry() {
   lanes_.anchor().checkpoint();
-  if (!lanes_.has_databases()) return;
   if (lanes_.checkpoints().index() < lanes_.delivered().index()) lanes_.checkpoints().hurry();
   lanes_.anchor().move_on();
 }

@@ -17,7 +17,6 @@ bool awaits_a_database(const ClusterState& cluster, const Member& member) {
 
 Result<Membership> MembershipManager::changed(const ClusterState& cluster,
                                               const MemberCall& change) const {
-  if (change.format) return with_format(cluster, *change.format);
   const Membership& before = cluster.membership;
   Membership next = before;
   if (change.settings) {
@@ -68,36 +67,6 @@ Result<Membership> MembershipManager::changed(const ClusterState& cluster,
   }
   next.put(std::move(member));
   return next;
-}
-
-// A member that is away may come back with an earlier release, and could not read the log then.
-Result<Membership> MembershipManager::with_format(const ClusterState& cluster,
-                                                  ClusterFormat format) const {
-  Membership membership = cluster.membership;
-  if (membership.format >= format) return membership;
-  membership.format = format;
-  const bool with_state = format == ClusterFormat::catalog;
-  const auto knows = with_state ? &AppliedReport::knows_state : &AppliedReport::knows_databases;
-  const std::string novelty = with_state ? "This" : "The first database besides main";
-  for (const Member& member : membership.members) {
-    if (member.id == node_.id() || !node_.keeps(Rule::databases_need_all_members)) continue;
-    const auto report = cluster.reports.find(member.id);
-    const bool has_reported = report != cluster.reports.end();
-    const bool is_here = node_.reaches(member.id);
-    if (is_here && has_reported && report->second.*knows) continue;
-    // A new leader gets the reports within a moment.
-    const bool is_early = is_here && !has_reported;
-    return fail(
-        Error{.code = is_early ? ErrorCode::no_leader : ErrorCode::node_unavailable,
-              .message = novelty +
-                         " changes the cluster's format, so every node "
-                         "must run a release that knows it. Node " +
-                         member.id +
-                         (is_here && has_reported ? " runs an earlier one. Upgrade it first."
-                                                  : " does not respond. Start it, or remove it."),
-              .node = member.id});
-  }
-  return membership;
 }
 
 bool MembershipManager::has_live_majority(const Membership& membership) const {

@@ -72,7 +72,6 @@ class MembershipManager final : public MemberChanges {
  private:
   void submit_change(Member member);
   Result<void> check_successor(const NodeId& to) const;
-  Result<Membership> with_format(const ClusterState& cluster, ClusterFormat format) const;
   bool has_live_majority(const Membership& membership) const;
   bool is_caught_up(const NodeId& member_id, const Raft::PeerView& peer, Index last_index) const;
   // Whether a data node's writer thread has sent no report for so long that its disk probably

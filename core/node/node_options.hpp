@@ -29,8 +29,6 @@ struct NodeOptions {
   bool repair = false;
   // Another program may have changed the content since this node last had it.
   bool is_altered = false;
-  // Every member runs in this process, and so the same release.
-  bool hosts_all_members = false;
   std::string engine_name;
   // See ReplicatedEngine::version().
   std::string engine_version = {};

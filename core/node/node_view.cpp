@@ -19,7 +19,7 @@ void ViewPublisher::complete(AppliedReport& report) const {
   report.digest = anchor.digest;
   report.doubt = anchor.doubt;
   report.is_stopping = is_stopping_;
-  report.reaches_majority &= anchor.could_lead && !report.is_stopping;
+  report.reaches_majority &= !report.is_stopping;
   if (report.state != NodeState::running && report.state != NodeState::repairing) return;
   report.state = anchor.state;
   if (!anchor.detail.empty())

@@ -9,7 +9,7 @@ bool StateChanges::takes(const CallBody& call) {
          std::holds_alternative<KnownAccountsCall>(call);
 }
 
-void StateChanges::serve(CallBody call, std::int64_t deadline_us, CallAnswer done) {
+void StateChanges::serve(CallBody call, CallAnswer done) {
   const std::shared_ptr<const Accounts> accounts = catalog_.accounts().current();
   // A leader without its catalog makes way for another.
   if (!accounts) return done(fail(not_leader(node_.id())));
@@ -17,36 +17,23 @@ void StateChanges::serve(CallBody call, std::int64_t deadline_us, CallAnswer don
     done(KnownAccounts{.accounts = encode(accounts->change_since(known->version)),
                        .settings = *catalog_.settings()});
   } else if (auto* change = std::get_if<AccountsCall>(&call)) {
-    change_accounts(std::move(change->accounts), deadline_us, answer_with_index(std::move(done)));
+    change_accounts(std::move(change->accounts), answer_with_index(std::move(done)));
   } else {
-    change_settings(std::move(std::get<SettingsCall>(call).change), deadline_us,
+    change_settings(std::move(std::get<SettingsCall>(call).change),
                     answer_with<WriteReceipt>(std::move(done)));
   }
 }
 
-void StateChanges::change_accounts(std::string change, std::int64_t deadline_us, Done done) {
-  const std::shared_ptr<const ClusterRecord> cluster = catalog_.cluster();
-  if (cluster->membership.format < ClusterFormat::catalog) {
-    return router_.submit({.kind = EntryKind::accounts,
-                           .payload = std::make_shared<const std::string>(std::move(change)),
-                           .deadline_us = deadline_us,
-                           .done = std::move(done)});
-  }
-  auto checked = accounts_entry(cluster->accounts, change, false);
-  if (!checked) return done(fail(checked));
-  propose({.kind = CatalogChange::Kind::accounts, .accounts = std::move(*checked)},
-          std::move(done));
+void StateChanges::change_accounts(std::string change, Done done) {
+  if (auto checked = check_accounts_change(catalog_.cluster()->accounts, change); !checked)
+    return done(fail(checked));
+  propose({.kind = CatalogChange::Kind::accounts, .accounts = std::move(change)}, std::move(done));
 }
 
-void StateChanges::change_settings(SettingsChange change, std::int64_t deadline_us, Done done) {
+void StateChanges::change_settings(SettingsChange change, Done done) {
   if (auto next = changed_settings(*catalog_.settings(), change); !next) return done(fail(next));
-  auto then = [this, change = std::move(change),
-               done = std::move(done)](Result<WriteReceipt> upgraded) mutable {
-    if (!upgraded || change.empty()) return done(std::move(upgraded));
-    propose({.kind = CatalogChange::Kind::settings, .settings = std::move(change)},
-            std::move(done));
-  };
-  upgrade(ClusterFormat::catalog, deadline_us, std::move(then));
+  if (change.empty()) return done(WriteReceipt{.index = catalog_.index()});
+  propose({.kind = CatalogChange::Kind::settings, .settings = std::move(change)}, std::move(done));
 }
 
 void StateChanges::propose(CatalogChange change, Done done) {
@@ -60,22 +47,13 @@ void StateChanges::propose(CatalogChange change, Done done) {
                    });
 }
 
-void StateChanges::upgrade(ClusterFormat format, std::int64_t deadline_us, Done done) {
-  if (catalog_.cluster()->membership.format >= format)
-    return done(WriteReceipt{.index = catalog_.index()});
-  router_.submit({.kind = EntryKind::membership,
-                  .change = MemberCall{.member = {}, .format = format},
-                  .deadline_us = deadline_us,
-                  .done = std::move(done)});
-}
-
 void StateChanges::maintain() {
   const std::shared_ptr<const ClusterRecord> cluster = catalog_.cluster();
   const bool lacks_accounts = cluster->accounts_in_main < cluster->accounts.version();
   const bool lacks_settings = cluster->membership.settings.version < cluster->settings.version;
-  if ((!lacks_accounts && !lacks_settings) || cluster->membership.format < ClusterFormat::catalog ||
-      !catalog_.is_known() || !node_.keeps(Rule::copy_state_to_main) ||
-      consensus_.view().leadership.role != Role::leader || is_copying_->exchange(true))
+  if ((!lacks_accounts && !lacks_settings) || !catalog_.is_known() ||
+      !node_.keeps(Rule::copy_state_to_main) || consensus_.view().leadership.role != Role::leader ||
+      is_copying_->exchange(true))
     return;
   Submission copy{
       .kind = lacks_settings ? EntryKind::membership : EntryKind::accounts,

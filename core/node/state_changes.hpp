@@ -1,6 +1,5 @@
-// As leader, changes the accounts and the settings, tells them to other processes, and upgrades the
-// cluster's format. Once the catalog holds the state, no change waits for `main`, whose spare copy
-// follows afterwards.
+// As leader, changes the accounts and the settings, and tells them to other processes. No change
+// waits for `main`, whose spare copy follows afterwards.
 //
 // Threads: any. All members return immediately; a callback may never be called if the node stops.
 #pragma once
@@ -28,16 +27,13 @@ class StateChanges {
 
   static bool takes(const CallBody& call);
   // The catalog must have all entries that were committed when the call arrived.
-  void serve(CallBody call, std::int64_t deadline_us, CallAnswer done);
-  // Raises Membership::format to this, unless that has been done. Error: node_unavailable, which
-  // names a member that is away or runs an earlier release.
-  void upgrade(ClusterFormat format, std::int64_t deadline_us, Done done);
+  void serve(CallBody call, CallAnswer done);
   // Brings the spare copy up to date, one entry at a time.
   void maintain();
 
  private:
-  void change_accounts(std::string change, std::int64_t deadline_us, Done done);
-  void change_settings(SettingsChange change, std::int64_t deadline_us, Done done);
+  void change_accounts(std::string change, Done done);
+  void change_settings(SettingsChange change, Done done);
   void propose(CatalogChange change, Done done);
 
   const NodeRuntime& node_;

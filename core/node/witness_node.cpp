@@ -163,7 +163,6 @@ ClusterStatus WitnessNode::status() const {
                        .leader = view.leadership.leader,
                        .source = id()};
   if (view.membership == nullptr) return status;
-  status.is_upgraded = view.membership->format >= ClusterFormat::catalog;
   for (const Member& member : view.membership->members) {
     NodeStatus& node = status.nodes.emplace_back(status_of(member, view.leadership.leader));
     node.state = member.id == id() ? "running" : "unknown";

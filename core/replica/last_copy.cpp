@@ -42,7 +42,6 @@ void LastCopy::use(const Accounts* accounts) {
         "The files are missing, outdated, or do not open. If you have the right ones, stop the "
         "node, and put them back.");
   }
-  if (engine_.format() == ClusterFormat::rows) return reopen();
   // No other node can replace the state of the only copy, which the engine may be able to mend.
   if (pages_ == Pages::sound || is_only_data_node(cluster_.membership, node_.id()))
     return confirm_and_reopen(accounts);

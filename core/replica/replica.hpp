@@ -49,7 +49,6 @@ class Replica {
   // Whether closing it would end nothing, other than the transaction that has the write lock.
   bool is_idle() const;
   Digest digest() const { return engine_->get_digest(); }
-  ClusterFormat format() const { return engine_->format(); }
   // See AppliedReport::doubt.
   std::uint64_t doubt() const { return verifier_.doubt(); }
   // Whether the next progress report to the leader must not be delayed.

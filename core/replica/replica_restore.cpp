@@ -2,8 +2,6 @@
 
 #include <utility>
 
-#include "core/writing/entry_format.hpp"
-
 namespace quorate {
 namespace {
 
@@ -23,18 +21,14 @@ bool is_own_failure(ErrorCode code) {
   return code == ErrorCode::io_error || code == ErrorCode::disk_full;
 }
 
-std::vector<KeyedOutcome> outcomes_of(const RestoreEnd& end, const WriteReceipt& receipt) {
+}  // namespace
+
+std::vector<KeyedOutcome> outcomes_of_restore(const RestoreEnd& end, const WriteReceipt& receipt) {
   const IdempotencyKey key = key_of(end);
-  if (end.is_switch) {
-    const KeptOutcome quiet{.request = {.low = end.last_write}, .receipt = receipt};
-    return {{.key = std::string(kSwitchedKey), .keep_us = key.keep_us, .bytes = encode(quiet)}};
-  }
   const std::string bytes = encode(KeptOutcome{.request = key.request, .receipt = receipt});
   return {{.key = key.key, .keep_us = key.keep_us, .bytes = bytes},
           {.key = std::string(kRestoredKey), .keep_us = key.keep_us, .bytes = bytes}};
 }
-
-}  // namespace
 
 ReplicaRestore::ReplicaRestore(const NodeRuntime& node, const ClusterState& cluster,
                                WriteRouter& router, EngineReplica& engine, EngineFiles& files,
@@ -59,11 +53,6 @@ Result<bool> ReplicaRestore::has_all_of(const RestoreEnd& end) const {
 // All committed entries have been applied at this point, so missing chunks are not on their way.
 std::optional<Result<WriteReceipt>> ReplicaRestore::outcome_of(const RestoreRecord& record) const {
   if (!record.end) return std::nullopt;
-  if (!record.end->is_base) {
-    return fail(ErrorCode::malformed_request,
-                "The file was sent to a server of release 0.2, which cannot prepare it for this "
-                "cluster. Nothing was restored; send it to another server.");
-  }
   auto kept = outcomes_.outcome_under(key_of(*record.end));
   if (!kept) return fail(kept);
   if (*kept) return std::move(**kept);
@@ -84,9 +73,6 @@ Result<bool> ReplicaRestore::apply(const RestoreRecord& record, const Entry& ent
   if (!record.end) {
     if (auto taken = take_chunk(record); !taken) return fail(taken);
     return false;
-  }
-  if (!record.end->is_switch) {
-    if (auto fits = check_format(engine_, !record.end->is_base); !fits) return fail(fits);
   }
   const auto is_whole = has_all_of(*record.end);
   if (!is_whole) return fail(is_whole);
@@ -138,19 +124,18 @@ void ReplicaRestore::maintain() {
 
 Result<void> make_replacement(const Entry& entry, const RestoreEnd& end, EngineReplica& engine,
                               EngineFiles& files, SnapshotStore& store) {
+  if (end.is_of_rows()) return fail(needs_rows());
   if (auto prepared = store.prepare_replacement(files, end); !prepared) return prepared;
   auto meta = engine.read_meta();
   if (!meta) return fail(meta);
   ClusterMeta next = **meta;
   next.applied = entry.position();
-  if (!end.is_switch) next.digest = chain(next.digest, end.digest);
+  next.digest = chain(next.digest, end.digest);
   // The history tells when the restore has happened.
-  if (const auto clock_us = clock_of_restore(*entry.payload);
-      clock_us && end.is_base && !end.is_switch)
+  if (const auto clock_us = clock_of_restore(*entry.payload))
     next.clock_us = clock_after(next.clock_us, *clock_us);
   const WriteReceipt receipt{.index = entry.index, .term = entry.term, .mode = next.mode};
-  return store.complete_replacement(files, next, outcomes_of(end, receipt),
-                                    end.is_base ? ClusterFormat::pages : ClusterFormat::rows);
+  return store.complete_replacement(files, next, outcomes_of_restore(end, receipt));
 }
 
 }  // namespace quorate

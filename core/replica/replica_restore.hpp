@@ -22,6 +22,9 @@
 
 namespace quorate {
 
+// Returns what a restore stores about itself in the new database.
+std::vector<KeyedOutcome> outcomes_of_restore(const RestoreEnd& end, const WriteReceipt& receipt);
+
 // Makes the store's complete snapshot of the file that this entry ends, which must be whole.
 // Errors: those of the store.
 Result<void> make_replacement(const Entry& entry, const RestoreEnd& end, EngineReplica& engine,

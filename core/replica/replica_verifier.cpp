@@ -183,7 +183,7 @@ void ReplicaVerifier::suspect_copy(const Error& failure) {
 void ReplicaVerifier::note_failed_check(const Error& failure) {
   if (!is_damage(failure)) return;
   node_.post([this, failure] {
-    if (!health_.is_running() || !has_checksums()) return;
+    if (!health_.is_running()) return;
     // Clients that wait for a comparison get what is known so far.
     for (auto& [token, verification] : verifications_) {
       verification.deadline_us = 0;
@@ -250,10 +250,10 @@ std::map<NodeId, std::uint64_t> ReplicaVerifier::doubts() const {
 
 // A node can check its pages while others are away.
 bool ReplicaVerifier::has_unchecked(const std::map<NodeId, std::uint64_t>& doubts) const {
-  return has_checksums() && std::ranges::any_of(doubts, [this](const auto& doubt) {
-           const auto checked = checked_.find(doubt.first);
-           return (checked == checked_.end() || *checked != doubt) && reaches_copy(doubt.first);
-         });
+  return std::ranges::any_of(doubts, [this](const auto& doubt) {
+    const auto checked = checked_.find(doubt.first);
+    return (checked == checked_.end() || *checked != doubt) && reaches_copy(doubt.first);
+  });
 }
 
 bool ReplicaVerifier::reaches_copy(const NodeId& member) const {
@@ -269,20 +269,17 @@ bool ReplicaVerifier::reaches_all_copies() const {
 }
 
 // Replaces wrong copies. A copy that was made from another one is no independent evidence until all
-// have been found equal. Without checksums, one that cannot be read, or whose indexes do not match
-// its tables, is replaced whatever the majority has, unless all copies are like that.
+// have been found equal.
 void ReplicaVerifier::judge(VerifyReport report) {
   if (!cluster_.leads || !node_.keeps(Rule::majority_of_copies_wins)) return;
   std::vector<VerifyReport::Node>& nodes = report.nodes;
-  std::set<NodeId> damaged;
   std::size_t readable = 0;
   for (VerifyReport::Node& node : nodes) {
     const bool is_readable = !node.error || !is_damage(*node.error);
     if (is_readable) ++readable;
     if (report.equal) trusted_copies_[node.id] = node.copied_at;
     const auto faults = node.content.tables.extract(std::string(kFaults));
-    if (!has_checksums() && (!is_readable || faults)) damaged.insert(node.id);
-    if (has_checksums() && node.id == node_.id() && !node.error)
+    if (node.id == node_.id() && !node.error)
       indexes_.note(faults ? faults.mapped().rows : 0, report.index);
   }
   const auto is_witness_of = [this](const VerifyReport::Node& node,
@@ -309,19 +306,14 @@ void ReplicaVerifier::judge(VerifyReport report) {
       settled_ = doubts();
     return;
   }
-  const bool has_sound = std::ranges::any_of(
-      nodes, [&](const auto& node) { return !node.error && !damaged.contains(node.id); });
   const std::string how =
       report.differences.empty() ? "" : " First difference: " + report.differences.front();
   bool am_i_right = true;
   for (const VerifyReport::Node& node : nodes) {
-    const bool is_damaged = has_sound && damaged.contains(node.id);
     const bool differs = has_majority && !node.error && !is_same_content(node, *right);
-    if (!is_damaged && !differs) continue;
+    if (!differs) continue;
     const std::string why = "At index " + std::to_string(report.index) + " the copy of node " +
-                            node.id +
-                            (is_damaged ? " is damaged" : " differs from that of the majority") +
-                            ", and is replaced." + how;
+                            node.id + " differs from that of the majority, and is replaced." + how;
     if (node.id == node_.id()) {
       am_i_right = false;
     } else {

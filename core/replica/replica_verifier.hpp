@@ -101,7 +101,6 @@ class ReplicaVerifier {
   bool reaches_all_copies() const;
   bool has_unchecked(const std::map<NodeId, std::uint64_t>& doubts) const;
   bool reaches_copy(const NodeId& member) const;
-  bool has_checksums() const { return engine_.format() == ClusterFormat::pages; }
   void judge(VerifyReport report);
   void repair(const std::string& why) const;
 

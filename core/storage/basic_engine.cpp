@@ -82,7 +82,7 @@ Result<void> BasicEngine::accept(const std::filesystem::path&) {
 }
 
 Result<void> BasicEngine::make_snapshot_of(const std::filesystem::path&, const ClusterMeta&,
-                                           const std::vector<KeyedOutcome>&, ClusterFormat) {
+                                           const std::vector<KeyedOutcome>&) {
   return not_offered("restore a backup");
 }
 

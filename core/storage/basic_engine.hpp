@@ -98,8 +98,7 @@ class BasicEngine : public ReplicatedEngine {
   // Override both of these or neither: a file that was accepted goes into the log.
   Result<void> accept(const std::filesystem::path& file) override;
   Result<void> make_snapshot_of(const std::filesystem::path& file, const ClusterMeta& meta,
-                                const std::vector<KeyedOutcome>& outcomes,
-                                ClusterFormat format) override;
+                                const std::vector<KeyedOutcome>& outcomes) override;
 
   // --- The same for every engine ---
 

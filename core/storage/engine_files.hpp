@@ -41,15 +41,12 @@ class EngineFiles {
   // disk_full; any other error says what is wrong with the file.
   virtual Result<void> accept(const std::filesystem::path& file) = 0;
 
-  // Turns a file into a durable snapshot with this meta and these outcomes. For `pages`, the file
-  // must be a base; if this engine's own format is `rows`, the snapshot also gets all of its
-  // outcomes. For `rows`, the file is what a client has sent to a leader of that format. Errors:
-  // io_error, disk_full, corrupt.
+  // Turns a base into a durable snapshot with this meta and these outcomes. Errors: io_error,
+  // disk_full, corrupt.
   virtual Result<void> make_snapshot_of(const std::filesystem::path& file, const ClusterMeta& meta,
-                                        const std::vector<KeyedOutcome>& outcomes,
-                                        ClusterFormat format) = 0;
+                                        const std::vector<KeyedOutcome>& outcomes) = 0;
 
-  // Replaces all content, including the meta, with that of a snapshot of either format, but keeps
+  // Replaces all content, including the meta, with that of a snapshot, but keeps
   // this node's own node_id and role. No reader or cursor may be in use. The source may become the
   // database's own file, so after success it must be removed, or passed to restore() again, before
   // anything else happens. On failure, the previous content and the source are kept.

@@ -36,9 +36,6 @@ class EngineReplica {
   virtual Result<std::optional<ClusterMeta>> read_meta() = 0;
   // Creates or replaces the meta, durably. No entries are missing afterwards.
   virtual Result<void> write_meta(const ClusterMeta& meta) = 0;
-  // Returns `pages` or `rows`. Content in `rows` can follow a leader of release 0.2 and be read,
-  // but has no draft. Changes only in EngineFiles::restore().
-  virtual ClusterFormat format() const { return ClusterFormat::pages; }
 
   // Writes one part of a batch's changes on top of the parts before it, and holds them until
   // commit_at() or release(). Errors: corrupt (the changes were not made for this content, or it

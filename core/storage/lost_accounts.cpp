@@ -11,8 +11,7 @@ Result<void> trust_with_accounts(EngineReplica& engine, Result<void> (EngineRepl
   // First, because the engine may be able to mend its state, with the keys and the history.
   Result<void> trusted = (engine.*trust)();
   if (trusted || trusted.error().reason != ErrorReason::accounts_lost) return trusted;
-  if (membership.format < ClusterFormat::catalog || accounts == nullptr || accounts->version() == 0)
-    return trusted;
+  if (accounts == nullptr || accounts->version() == 0) return trusted;
   auto meta = engine.read_meta();
   if (!meta) return fail(meta);
   ClusterMeta next = std::move(*meta).value();

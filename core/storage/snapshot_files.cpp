@@ -24,16 +24,11 @@ class SnapshotFiles final : public SnapshotStore {
         incoming_info_(with_suffix(database, ".incoming-info")),
         complete_(with_suffix(database, ".snapshot")),
         replacement_(with_suffix(database, ".replacement")),
-        prepared_(with_suffix(database, ".replacement-snapshot")),
-        base_(with_suffix(database, ".base")) {
+        prepared_(with_suffix(database, ".replacement-snapshot")) {
     forget();
     drop_prepared();
-    drop_base();
   }
-  ~SnapshotFiles() override {
-    forget();
-    drop_base();
-  }
+  ~SnapshotFiles() override { forget(); }
 
   Result<SnapshotInfo> make(EngineFiles& engine) override {
     forget();
@@ -138,7 +133,7 @@ class SnapshotFiles final : public SnapshotStore {
   Result<void> prepare_replacement(const EngineFiles& engine, const RestoreEnd& end) override {
     if (prepared_bytes_ == end.total_bytes) return {};
     drop_prepared();
-    if (end.is_base && engine.appends_to_base(replacement_, end.total_bytes)) return {};
+    if (engine.appends_to_base(replacement_, end.total_bytes)) return {};
     Result<void> copied = copy(replacement_, prepared_, end.total_bytes);
     prepared_bytes_ = end.total_bytes;
     if (!copied) drop_prepared();
@@ -153,29 +148,11 @@ class SnapshotFiles final : public SnapshotStore {
   }
 
   Result<void> complete_replacement(EngineFiles& engine, const ClusterMeta& meta,
-                                    const std::vector<KeyedOutcome>& outcomes,
-                                    ClusterFormat format) override {
+                                    const std::vector<KeyedOutcome>& outcomes) override {
     const fs::path& file = std::exchange(prepared_bytes_, {}) ? prepared_ : replacement_;
-    if (auto made = engine.make_snapshot_of(file, meta, outcomes, format); !made) return made;
+    if (auto made = engine.make_snapshot_of(file, meta, outcomes); !made) return made;
     if (auto renamed = disk_.rename(file, complete_); !renamed) return renamed;
     return disk_.sync_directory(directory_of(complete_));
-  }
-
-  Result<void> make_base(EngineFiles& engine) override {
-    drop_base();
-    const Result<Position> copied = engine.backup(base_);
-    Result<void> made = copied ? engine.accept(base_) : fail(copied);
-    if (!made) drop_base();
-    return made;
-  }
-
-  Result<std::string> read_base(std::uint64_t offset, std::size_t max_bytes) override {
-    return read_from(base_, offset, max_bytes);
-  }
-
-  void drop_base() override {
-    drop_database(base_);
-    drop_database(with_suffix(base_, ".partial"));
   }
 
   std::optional<fs::path> completed() override {
@@ -192,11 +169,8 @@ class SnapshotFiles final : public SnapshotStore {
  private:
   void drop_prepared() {
     prepared_bytes_.reset();
-    drop_database(prepared_);
-  }
-
-  void drop_database(const fs::path& path) {
-    for (const char* suffix : {"", "-wal", "-shm", "-journal"}) drop(with_suffix(path, suffix));
+    for (const char* suffix : {"", "-wal", "-shm", "-journal"})
+      drop(with_suffix(prepared_, suffix));
   }
 
   Result<std::string> read_from(const fs::path& path, std::uint64_t offset, std::size_t max_bytes) {
@@ -275,7 +249,6 @@ class SnapshotFiles final : public SnapshotStore {
   const fs::path complete_;
   const fs::path replacement_;
   const fs::path prepared_;
-  const fs::path base_;
   // Set while prepared_ is a copy of so much of replacement_.
   std::optional<std::uint64_t> prepared_bytes_;
   // Digest of incoming_, once something has been appended.

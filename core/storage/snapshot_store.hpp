@@ -60,15 +60,7 @@ class SnapshotStore {
   virtual Result<void> prepare_replacement(const EngineFiles& engine, const RestoreEnd& end) = 0;
   // Turns the file or its copy into a complete snapshot with EngineFiles::make_snapshot_of().
   virtual Result<void> complete_replacement(EngineFiles& engine, const ClusterMeta& meta,
-                                            const std::vector<KeyedOutcome>& outcomes,
-                                            ClusterFormat format) = 0;
-
-  // --- the content itself as a base; any one thread at a time; blocks ---
-  // Makes a base of the engine's current content. On failure, there is none.
-  virtual Result<void> make_base(EngineFiles& engine) = 0;
-  // Returns up to `max_bytes` of it; none at its end.
-  virtual Result<std::string> read_base(std::uint64_t offset, std::size_t max_bytes) = 0;
-  virtual void drop_base() = 0;
+                                            const std::vector<KeyedOutcome>& outcomes) = 0;
 
   // --- when the node is opened ---
   // Returns the complete snapshot that is to be installed, if there is one.

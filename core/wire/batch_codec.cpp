@@ -7,8 +7,7 @@ namespace {
 
 // Up to version 3, batches contain SQL for every node to run.
 constexpr std::uint8_t kVersion = 4;
-// For batches of pages, and for the end of a base. All other entries keep the version that release
-// 0.2 reads, so that they can be written while it runs on some members.
+// For batches of pages, and for the end of a base. All other entries have kVersion.
 constexpr std::uint8_t kPagesVersion = 5;
 // Stored in place of is_last if is_cut is set.
 constexpr std::uint8_t kCut = 2;
@@ -61,11 +60,8 @@ std::optional<IdempotencyKey> get_key(Decoder& in) {
 
 }  // namespace
 
-bool is_outdated(const Entry& entry) {
-  const bool has_version = entry.kind != EntryKind::noop && entry.kind != EntryKind::membership &&
-                           entry.kind != EntryKind::accounts;
-  return has_version && !entry.payload->empty() &&
-         static_cast<std::uint8_t>(entry.payload->front()) < kVersion;
+Error needs_rows() {
+  return {.code = ErrorCode::quarantined, .message = "The entry is of release 0.2."};
 }
 
 bool is_unfinished_part(const Entry& entry) {

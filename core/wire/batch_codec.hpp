@@ -41,9 +41,8 @@ struct BatchRecord {
   bool has_rows = false;
 };
 
-// Returns true if the entry was written by an earlier version of Quorate, whose log contained SQL
-// for every node to run.
-bool is_outdated(const Entry& entry);
+// The error for an entry that only server/door can apply. A node gets a snapshot instead.
+Error needs_rows();
 
 // Whether the entry is a part of a batch, but not the last one.
 bool is_unfinished_part(const Entry& entry);
@@ -64,8 +63,7 @@ struct BarrierRecord {
 std::string encode(const BarrierRecord& record);
 Result<BarrierRecord> decode_barrier(std::string_view bytes);
 
-// The payload of EntryKind::restore, with the leader's clock. Release 0.2 can read every record but
-// the end of a base.
+// The payload of EntryKind::restore, with the leader's clock.
 std::string encode(const RestoreRecord& record, std::int64_t clock_us);
 Result<RestoreRecord> decode_restore(std::string_view bytes);
 Result<std::int64_t> clock_of_restore(std::string_view bytes);

@@ -165,11 +165,4 @@ void decode_commands(Transaction& transaction) {
   }
 }
 
-void decode_step_error(const Transaction& sent, Error& error) {
-  if (!is_continuation(sent) || error.reason != ErrorReason::none ||
-      error.code != ErrorCode::version_conflict || error.statement != 0U)
-    return;
-  error.reason = error.node.empty() ? ErrorReason::transaction_not_open : ErrorReason::lock_lost;
-}
-
 }  // namespace quorate

@@ -27,8 +27,5 @@ void put_statements(Encoder& out, const Transaction& transaction);
 void decode_marks(Transaction& transaction);
 // After that, turns the statements into the commands that they stand for (command_codec.hpp).
 void decode_commands(Transaction& transaction);
-// Gives a reason to another node's error for `sent`, if it refuses a continuation. Formats before
-// 20 have no reasons, and the same bytes in response to an opening are a real conflict.
-void decode_step_error(const Transaction& sent, Error& error);
 
 }  // namespace quorate

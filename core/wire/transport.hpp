@@ -87,15 +87,11 @@ struct AppliedReport {
   bool is_stopping = false;
   // It stays behind, because its disk has no room for further entries.
   bool refuses_entries = false;
-  // Its release can store further databases. Earlier ones do not say so.
-  bool knows_databases = true;
   // It lacks the catalog, or databases that it has never had.
   bool fetches_databases = false;
   // It has no usable copy of some database other than `main`.
   bool lacks_databases = false;
-  // Like `knows_databases`.
-  bool knows_state = true;
-  // See LinkWatch. Earlier releases name none.
+  // See LinkWatch.
   std::vector<NodeId> unreached = {};
 };
 
@@ -212,9 +208,7 @@ struct TransferCall {
 struct MemberCall {
   Member member;
   bool remove = false;
-  // Raises Membership::format to this instead. Only a leader makes such a call, for itself.
-  std::optional<ClusterFormat> format = {};
-  // Replaces Membership::settings instead, again only for the leader itself.
+  // Replaces Membership::settings instead. Only a leader makes such a call, for itself.
   std::optional<ClusterSettings> settings = {};
 };
 struct RestoreEnd {
@@ -223,13 +217,16 @@ struct RestoreEnd {
   std::uint64_t total_bytes = 0;
   // Digest of the whole file.
   Digest digest;
-  // The file has passed EngineFiles::accept(). Release 0.2 sends it as the client did.
-  bool is_base = false;
-  // The base is the content itself, in the format `pages` (core/legacy/format_switch.hpp). Only a
-  // leader makes such a record, so this and the next member are in the log, but in no call.
+  // The next three are in the log, but in no call. Only release 0.2 restores a file that has not
+  // passed EngineFiles::accept().
+  bool is_base = true;
+  // The base is a copy of rows, made into pages.
   bool is_switch = false;
   // For the switch: no entry after this index holds a transaction.
   Index last_write = 0;
+
+  // Whether only server/door can apply it.
+  bool is_of_rows() const { return !is_base || is_switch; }
 };
 // A chunk of a database file that is to replace the data of every node. A record with `end` and
 // without bytes marks the end of the file and makes the replacement happen. Chunks arrive in order,
@@ -246,8 +243,6 @@ struct RestoreCall {
 struct AccountsCall {
   // See encode(AccountsChange).
   std::string accounts;
-  // The result of the change, which is sent in its place to a leader of release 0.2.
-  std::shared_ptr<const Accounts> result = {};
 };
 // Asks for the users and tokens, and the settings.
 struct KnownAccountsCall {

@@ -8,12 +8,18 @@
 
 namespace quorate {
 
-const WireVersions kWireVersions{.oldest = 13, .newest = 23};
+const WireVersions kWireVersions{.oldest = 22, .newest = 23};
 
 // The order of a struct's fields is its wire format. To add a field, increase kWireVersions.newest,
 // and visit the field only if visit.version() is high enough. Drop what only older releases than
 // the previous one need.
 namespace wire {
+
+// A field that has lost its use. Release 1.0 expects it to be true.
+void retired_flag(auto& visit) {
+  bool flag = true;
+  visit(flag);
+}
 
 // --- common parts ---
 
@@ -35,7 +41,7 @@ void fields(auto& visit, Like<FailedConstraint> auto& m) {
 void fields(auto& visit, Like<Error> auto& m) {
   visit(m.code, m.message, m.outcome, m.statement, m.params_index, m.constraint);
   visit.node(m.node);
-  if (visit.version() >= 20) visit(m.reason);
+  visit(m.reason);
 }
 void fields(auto& visit, Like<Member> auto& m) {
   visit.node(m.id);
@@ -52,16 +58,15 @@ void fields(auto& visit, Like<Rights> auto& m) {
   visit(m.others, m.tables, m.statement_time_ms);
 }
 void fields(auto& visit, Like<Login> auto& m) {
-  visit(m.user, m.token, m.password, m.accounts_version);
-  if (visit.version() >= 20) visit(m.database, m.is_claimed);
+  visit(m.user, m.token, m.password, m.accounts_version, m.database, m.is_claimed);
 }
 void fields(auto& visit, Like<Transaction> auto& m) {
   visit(m.id);
   visit.statements(m);
-  visit(m.checks_references_at_end, m.mode, m.forwarded, m.key, m.rights, m.login);
-  if (visit.version() >= 17) visit(m.lock.id, m.keeps_orphans, m.is_load);
+  visit(m.checks_references_at_end, m.mode, m.forwarded, m.key, m.rights, m.login, m.lock.id,
+        m.keeps_orphans, m.is_load);
   bool are_commands = has_commands(m);
-  if (visit.version() >= 19) visit(m.user, are_commands);
+  visit(m.user, are_commands);
   if (visit.version() >= kVersionOfMeaning) visit(m.is_dump);
   if constexpr (!std::is_const_v<std::remove_reference_t<decltype(m)>>) {
     decode_marks(m);
@@ -75,12 +80,8 @@ void fields(auto& visit, Like<AsOf> auto& m) {
   visit(m.index, m.tables);
 }
 void fields(auto& visit, Like<Query> auto& m) {
-  // An earlier release would take the unknown kind for a damaged message.
-  QueryKind known = QueryKind::statement;
-  visit(visit.version() < 19 && m.kind == QueryKind::history ? known : m.kind);
-  visit(m.sql, m.parameters, m.max_rows, m.max_bytes, m.rights, m.login, m.others);
-  if (visit.version() >= 17) visit(m.repetition);
-  if (visit.version() >= 19) visit(m.as_of);
+  visit(m.kind, m.sql, m.parameters, m.max_rows, m.max_bytes, m.rights, m.login, m.others,
+        m.repetition, m.as_of);
 }
 
 // --- consensus ---
@@ -117,20 +118,11 @@ void fields(auto& visit, Like<ReleaseBatch> auto& m) {
 }
 void fields(auto& visit, Like<AppliedReport> auto& m) {
   visit(m.applied, m.durable, m.digest, m.state, m.doubt, m.is_short_of_space, m.free_bytes,
-        m.reaches_majority, m.detail, m.engine, m.engine_version, m.api_url, m.version);
-  if constexpr (!std::is_const_v<std::remove_reference_t<decltype(m)>>)
-    m.knows_state = visit.version() >= kVersionOfVolumes;
-  if (visit.version() >= 20) {
-    visit(m.is_stopping, m.refuses_entries, m.knows_databases, m.fetches_databases,
-          m.lacks_databases);
-    if (visit.version() >= kVersionOfHealth) visit.nodes(m.unreached);
-    return;
-  }
-  // Earlier releases say it only in words.
-  if constexpr (!std::is_const_v<std::remove_reference_t<decltype(m)>>) {
-    m.refuses_entries = m.detail.contains("Its disk has no room for the latest changes.");
-    m.knows_databases = false;
-  }
+        m.reaches_majority, m.detail, m.engine, m.engine_version, m.api_url, m.version,
+        m.is_stopping, m.refuses_entries);
+  retired_flag(visit);
+  visit(m.fetches_databases, m.lacks_databases);
+  visit.nodes(m.unreached);
 }
 void fields(auto& visit, Like<RepairContent> auto& m) {
   visit(m.term, m.why);
@@ -145,13 +137,11 @@ void fields(auto& visit, Like<ClusterAssignment> auto& m) {
   visit(m.cluster_id, m.mode, m.membership);
 }
 void fields(auto& visit, Like<SnapshotRequest> auto& m) {
-  visit(m.token, m.name, m.at_least, m.offset, m.max_bytes, m.compressed);
-  if (visit.version() >= 16) visit(m.checksums);
+  visit(m.token, m.name, m.at_least, m.offset, m.max_bytes, m.compressed, m.checksums);
 }
 void fields(auto& visit, Like<SnapshotChunk> auto& m) {
   visit(m.token, m.refusal, m.name, m.position, m.total_bytes, m.digest, m.offset, m.compressed,
-        m.bytes);
-  if (visit.version() >= 16) visit(m.omitted);
+        m.bytes, m.omitted);
 }
 
 void fields(auto& visit, Like<CatalogRequest> auto& m) {
@@ -164,10 +154,8 @@ void fields(auto& visit, Like<CatalogCopy> auto& m) {
 // --- calls ---
 
 void fields(auto& visit, Like<WriteCall> auto& m) {
-  visit(m.transaction, m.since);
-  if (visit.version() >= 14) visit(m.sent_after_us);
-  if (visit.version() >= 15)
-    visit(m.place.sequence, m.place.round, m.place.number, m.place.follows);
+  visit(m.transaction, m.since, m.sent_after_us, m.place.sequence, m.place.round, m.place.number,
+        m.place.follows);
 }
 void fields(auto& visit, Like<ModeCall> auto& m) {
   visit(m.mode);
@@ -183,7 +171,7 @@ void fields(auto& visit, Like<OutcomeCall> auto& m) {
 }
 void fields(auto& visit, Like<RestoreEnd> auto& m) {
   visit(m.token, m.total_bytes, m.digest);
-  if (visit.version() >= 16) visit(m.is_base);
+  retired_flag(visit);
 }
 void fields(auto& visit, Like<RestoreRecord> auto& m) {
   visit(m.offset, m.bytes, m.end);
@@ -192,13 +180,10 @@ void fields(auto& visit, Like<RestoreCall> auto& m) {
   visit(m.record);
 }
 void fields(auto& visit, Like<AccountsCall> auto& m) {
-  if constexpr (std::is_const_v<std::remove_reference_t<decltype(m)>>) {
-    if (visit.version() < 16 && m.result) return visit(encode(*m.result));
-  }
   visit(m.accounts);
 }
 void fields(auto& visit, Like<KnownAccountsCall> auto& m) {
-  if (visit.version() >= 16) visit(m.version);
+  visit(m.version);
 }
 void fields(auto& visit, Like<TransferCall> auto& m) {
   visit.node(m.to);
@@ -213,8 +198,7 @@ void fields(auto& visit, Like<CatalogCall> auto& m) {
   visit(m.change);
 }
 void fields(auto& visit, Like<DatabasesCall> auto& m) {
-  visit(m.filter.name, m.filter.after, m.filter.limit, m.filter.ids);
-  if (visit.version() >= kVersionOfVolumes) visit(m.filter.only_volumes);
+  visit(m.filter.name, m.filter.after, m.filter.limit, m.filter.ids, m.filter.only_volumes);
 }
 void fields(auto& visit, Like<ApplicationReport> auto& m) {
   visit(m.state, m.exit_code, m.failures);
@@ -224,31 +208,17 @@ void fields(auto& visit, Like<ApplicationExit> auto& m) {
 }
 void fields(auto& visit, Like<MountReport> auto& m) {
   visit(m.id, m.user, m.host, m.directory, m.mode, m.databases, m.lag_ms, m.locks, m.is_leaving,
-        m.silent_ms);
-  if (visit.version() >= kVersionOfVolumes) visit(m.volume);
-  if (visit.version() >= kVersionOfHealth)
-    visit(m.application, m.is_cache_full, m.is_successor, m.address, m.problem, m.exits);
+        m.silent_ms, m.volume, m.application, m.is_cache_full, m.is_successor, m.address, m.problem,
+        m.exits);
 }
 void fields(auto& visit, Like<MountsCall> auto& m) {
-  visit(m.report, m.id);
-  if (visit.version() >= kVersionOfHealth) visit(m.succeeds);
+  visit(m.report, m.id, m.succeeds);
 }
 void fields(auto& visit, Like<RequestContext> auto& m) {
   visit(m.id, m.trace, m.login);
 }
 void fields(auto& visit, Like<Call> auto& m) {
-  if constexpr (std::is_const_v<std::remove_reference_t<decltype(m)>>) {
-    // An earlier release would take these for damaged messages. Its IndexAnswer tells the sender
-    // that there is no catalog.
-    const bool needs_catalog = std::holds_alternative<CatalogCall>(m.body) ||
-                               std::holds_alternative<DatabasesCall>(m.body) ||
-                               std::holds_alternative<MountsCall>(m.body);
-    const bool needs_state = std::holds_alternative<SettingsCall>(m.body);
-    if ((visit.version() < 20 && needs_catalog) || (visit.version() < 21 && needs_state))
-      return visit(m.id, m.term, m.timeout_us, CallBody(ReadIndexCall{}), m.context);
-  }
-  visit(m.id, m.term, m.timeout_us, m.body, m.context);
-  if (visit.version() >= 20) visit(m.database);
+  visit(m.id, m.term, m.timeout_us, m.body, m.context, m.database);
 }
 
 // --- answers ---
@@ -273,13 +243,10 @@ void fields(auto& visit, Like<KeyState> auto& m) {
   visit(m.state, m.receipt, m.refusal);
 }
 void fields(auto& visit, Like<KnownAccounts> auto& m) {
-  visit(m.accounts);
-  if (visit.version() >= 21) visit(m.settings);
+  visit(m.accounts, m.settings);
 }
 void fields(auto& visit, Like<DatabasePage> auto& m) {
-  visit(m.databases, m.has_more, m.main_bytes);
-  if (visit.version() < kVersionOfVolumes) return;
-  visit(m.main_disk_bytes);
+  visit(m.databases, m.has_more, m.main_bytes, m.main_disk_bytes);
   for (auto& database : m.databases) visit(database.disk_bytes);
 }
 void fields(auto& visit, Like<MountList> auto& m) {
@@ -302,34 +269,28 @@ void fields(auto& visit, Like<VerifyReport> auto& m) {
 void fields(auto& visit, Like<NodeStatus> auto& m) {
   visit.node(m.id);
   visit(m.role, m.preferred_leader, m.state, m.detail, m.url, m.peer, m.instance, m.out, m.engine,
-        m.version);
-  visit(m.match_index, m.applied_index, m.lag, m.digest, m.disk_free_bytes, m.last_contact_ms);
-  if (visit.version() >= kVersionOfHealth) visit.nodes(m.missing_links);
+        m.version, m.match_index, m.applied_index, m.lag, m.digest, m.disk_free_bytes,
+        m.last_contact_ms);
+  visit.nodes(m.missing_links);
 }
 void fields(auto& visit, Like<BackupReport> auto& m) {
-  visit(m.index, m.complete_ms, m.due_ms, m.failure, m.checked_ms, m.checked_index,
-        m.check_failure);
-  if (visit.version() >= 20) visit(m.timeline);
-  if (visit.version() >= 21) visit(m.log_index, m.unrestorable, m.unrestorable_count);
+  visit(m.index, m.complete_ms, m.due_ms, m.failure, m.checked_ms, m.checked_index, m.check_failure,
+        m.timeline, m.log_index, m.unrestorable, m.unrestorable_count);
 }
 void fields(auto& visit, Like<ClusterStatus> auto& m) {
   visit(m.cluster_id, m.mode, m.term, m.commit_index);
   visit.node(m.leader);
   visit.node(m.source);
-  visit(m.nodes);
-  if (visit.version() >= 18) visit(m.backup);
-  if (visit.version() >= 20) visit(m.write_refusal);
-  if (visit.version() >= 21) visit(m.is_upgraded);
+  visit(m.nodes, m.backup, m.write_refusal);
+  retired_flag(visit);
 }
 void fields(auto& visit, Like<CallReply> auto& m) {
-  visit(m.id, m.answer);
-  if (visit.version() >= 14) visit(m.received_us);
+  visit(m.id, m.answer, m.received_us);
 }
 void fields(auto& visit, Like<Message> auto& m) {
   visit.node(m.from);
   visit.node(m.to);
-  visit(m.instance, m.body);
-  if (visit.version() >= 20) visit(m.database);
+  visit(m.instance, m.body, m.database);
 }
 
 }  // namespace wire

@@ -242,8 +242,7 @@ class Reader {
 void fields(auto& visit, Like<Position> auto& m) {
   visit(m.index, m.term);
 }
-// An entry of `main` has the bytes that release 0.3 reads. In any other, this bit of the kind is
-// set, and the database follows.
+// In an entry of a database other than `main`, this bit of the kind is set, and its id follows.
 inline constexpr std::uint8_t kOfOtherDatabase = 0x80;
 
 void fields(auto& visit, Like<Entry> auto& m) {
@@ -260,9 +259,8 @@ void fields(auto& visit, Like<Entry> auto& m) {
   visit(m.payload);
 }
 
+// Stored catalogs and their changes have this version, or 0.
 inline constexpr std::uint8_t kVersionOfVolumes = 21;
-// Nodes report their links, and hosts their applications.
-inline constexpr std::uint8_t kVersionOfHealth = 22;
 // An idempotency key has two digests, and a transaction says whether it is a dump.
 inline constexpr std::uint8_t kVersionOfMeaning = 23;
 

@@ -6,26 +6,11 @@
 
 namespace quorate {
 
-Result<std::string> ControlEntries::accounts_payload(const Submission& submission) const {
-  const std::optional<std::uint64_t> spare = accounts_.spare_version();
-  const std::shared_ptr<const Accounts> current = accounts_.current();
-  // A change that has waited behind the upgrade is retried, and goes to the catalog then.
-  if (!current || spare.has_value() != (submission.payload == nullptr))
-    return fail(not_leader(node_.id()));
-  if (spare) return encode(current->change_since(spare));
-  return accounts_entry(*current, *submission.payload, engine_.format() == ClusterFormat::rows);
-}
-
 void ControlEntries::propose(Submission submission) {
   WriteBatch next{
       .kind = submission.kind, .term = cluster_.leadership.term, .begun_us = node_.now_us()};
   next.payload = submission.payload;
   if (next.kind == EntryKind::membership) {
-    if (submission.change->format && engine_.format() == ClusterFormat::rows) {
-      return submission.done(
-          fail(ErrorCode::node_unavailable,
-               "The cluster still has the format of release 0.2. Finish its upgrade first."));
-    }
     auto membership = members_.changed(cluster_, *submission.change);
     if (!membership) return responder_.confirm(std::move(submission), fail(membership));
     if (*membership == cluster_.membership) {
@@ -36,9 +21,10 @@ void ControlEntries::propose(Submission submission) {
     next.payload = std::make_shared<const std::string>(to_text(*membership));
   }
   if (next.kind == EntryKind::accounts) {
-    auto entry = accounts_payload(submission);
-    if (!entry) return responder_.confirm(std::move(submission), fail(entry));
-    next.payload = std::make_shared<const std::string>(std::move(*entry));
+    const std::shared_ptr<const Accounts> current = accounts_.current();
+    if (!current) return responder_.confirm(std::move(submission), fail(not_leader(node_.id())));
+    next.payload = std::make_shared<const std::string>(
+        encode(current->change_since(accounts_.spare_version())));
   }
   if (next.kind == EntryKind::restore) {
     const RestoreRecord& record = *submission.restore;

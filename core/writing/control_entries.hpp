@@ -11,7 +11,6 @@
 #include "core/host/node_accounts.hpp"
 #include "core/host/node_runtime.hpp"
 #include "core/host/shared_space.hpp"
-#include "core/storage/engine_replica.hpp"
 #include "core/writing/batch_decider.hpp"
 #include "core/writing/replica_progress.hpp"
 #include "core/writing/write_responder.hpp"
@@ -29,7 +28,7 @@ class RestoreGate {
 class ControlEntries {
  public:
   ControlEntries(const NodeRuntime& node, const ClusterState& cluster, const NodeAccounts& accounts,
-                 const MemberChanges& members, SpaceForWrites& space, const EngineReplica& engine,
+                 const MemberChanges& members, SpaceForWrites& space,
                  const ReplicaProgress& progress, WriteResponder& responder,
                  const RestoreGate& restore_gate, BatchDecider& decider)
       : node_(node),
@@ -37,7 +36,6 @@ class ControlEntries {
         accounts_(accounts),
         members_(members),
         space_(space),
-        engine_(engine),
         progress_(progress),
         responder_(responder),
         restore_gate_(restore_gate),
@@ -47,14 +45,11 @@ class ControlEntries {
   void propose(Submission submission);
 
  private:
-  Result<std::string> accounts_payload(const Submission& submission) const;
-
   const NodeRuntime& node_;
   const ClusterState& cluster_;
   const NodeAccounts& accounts_;
   const MemberChanges& members_;
   SpaceForWrites& space_;
-  const EngineReplica& engine_;
   const ReplicaProgress& progress_;
   WriteResponder& responder_;
   const RestoreGate& restore_gate_;

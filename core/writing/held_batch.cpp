@@ -4,19 +4,15 @@
 #include <utility>
 
 #include "core/wire/outcome_codec.hpp"
-#include "core/writing/entry_format.hpp"
 
 namespace quorate {
 
 Result<void> HeldBatch::add(BatchRecord record) {
-  if (auto fits = check_format(engine_, record.has_rows); !fits) return fits;
+  if (record.has_rows) return fail(needs_rows());
   ++parts;
   clock_us_ = record.clock_us;
   std::ranges::move(record.transactions, std::back_inserter(transactions));
-  if (!record.is_cut && cut_.empty()) return engine_.apply(record.changes);
-  cut_ += record.changes;
-  if (record.is_cut) return {};
-  return engine_.apply(std::exchange(cut_, {}));
+  return engine_.apply(record.changes);
 }
 
 Result<void> HeldBatch::commit(Position position) {

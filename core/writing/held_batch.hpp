@@ -43,8 +43,6 @@ class HeldBatch {
  private:
   EngineReplica& engine_;
   std::int64_t clock_us_ = 0;
-  // The beginning of a part that release 0.2 has cut over several entries.
-  std::string cut_;
 };
 
 // Returns what is stored for the transactions with a key, in a batch that commits at this position.

@@ -28,10 +28,6 @@ OutcomeLookup::OutcomeLookup(const NodeRuntime& node, const ClusterState& cluste
       remembered_from_(remembered_from) {
   const auto restored = kept_under(std::string(kRestoredKey));
   if (restored && *restored) restored_at_ = (*restored)->receipt.index;
-  // Writes that have waited for the switch cannot have run in the meantime.
-  const auto switched = kept_under(std::string(kSwitchedKey));
-  if (switched && *switched && (*switched)->receipt.index == remembered_from)
-    remembered_from_ = (*switched)->request.low;
 }
 
 Result<std::optional<KeptOutcome>> OutcomeLookup::kept_under(const std::string& key) const {

@@ -92,13 +92,10 @@ class OutcomeLookup {
   Index restored_at_ = 0;
   std::int64_t lock_in_use_until_us_ = 0;
   OutcomeMemory& memory_;
-  Index remembered_from_;
+  const Index remembered_from_;
 };
 
 // The key under which a restore records itself in the new content.
 inline constexpr std::string_view kRestoredKey = "_restored";
-// The key under which the switch to pages records itself. No client can send it. The lower half of
-// its `request` is RestoreEnd::last_write.
-inline constexpr std::string_view kSwitchedKey = "\nswitched";
 
 }  // namespace quorate

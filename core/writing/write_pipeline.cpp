@@ -28,7 +28,7 @@ WritePipeline::WritePipeline(const ReplicaHost& host, const Options& options)
                host.write_space, options.draft, options.progress, options.held, batches_,
                scheduler_, responder_, options.part_bytes),
       control_(host.node, host.cluster, host.accounts, host.members, host.write_space,
-               options.engine, options.progress, responder_, options.restore_gate, decider_) {}
+               options.progress, responder_, options.restore_gate, decider_) {}
 
 void WritePipeline::maintain() {
   const Term term = cluster_.leadership.term;

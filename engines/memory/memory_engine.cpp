@@ -413,8 +413,7 @@ Result<void> MemoryEngine::accept(const std::filesystem::path& file) {
 
 Result<void> MemoryEngine::make_snapshot_of(const std::filesystem::path& file,
                                             const ClusterMeta& meta,
-                                            const std::vector<KeyedOutcome>& outcomes,
-                                            ClusterFormat) {
+                                            const std::vector<KeyedOutcome>& outcomes) {
   if (auto fault = check_fault("snapshot"); !fault) return fault;
   Result<MemoryContent> content = load(file);
   if (!content) return fail(content);

@@ -53,8 +53,7 @@ class MemoryEngine : public ReplicatedEngine {
   Result<Position> backup(const std::filesystem::path& target) override;
   Result<void> accept(const std::filesystem::path& file) override;
   Result<void> make_snapshot_of(const std::filesystem::path& file, const ClusterMeta& meta,
-                                const std::vector<KeyedOutcome>& outcomes,
-                                ClusterFormat format) override;
+                                const std::vector<KeyedOutcome>& outcomes) override;
   Result<std::unique_ptr<Reader>> open_reader() override;
   Result<std::unique_ptr<ContentReader>> open_content_reader() override;
   Result<std::unique_ptr<Cursor>> open_cursor(Query query) override;

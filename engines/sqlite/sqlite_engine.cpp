@@ -14,7 +14,6 @@
 #include "engines/sqlite/import/node_database.hpp"
 #include "engines/sqlite/import/plain_database.hpp"
 #include "engines/sqlite/import/snapshot_file.hpp"
-#include "server/door/rows/row_copy.hpp"
 #include "engines/sqlite/pages/history/mount_notes.hpp"
 #include "engines/sqlite/pages/layout/batch_group.hpp"
 #include "engines/sqlite/read/checked_reader.hpp"
@@ -37,8 +36,7 @@ SqliteEngine::SqliteEngine(const EngineOptions& options) : file_(std::make_share
 SqliteEngine::~SqliteEngine() = default;
 
 void SqliteEngine::open() {
-  replica_ = open_replica(file_->path, file_->policy);
-  copy_ = dynamic_cast<pages::PageCopy*>(replica_.get());
+  copy_ = open_replica(file_->path, file_->policy);
   file_->committed = copy_ == nullptr ? nullptr : copy_->committed();
   file_->note_inode();
   file_->stored_index = get_version().index;
@@ -49,22 +47,19 @@ void SqliteEngine::open() {
 void SqliteEngine::close() {
   is_open_ = false;
   writer_.reset();
-  copy_ = nullptr;
   file_->committed.store(nullptr);
-  replica_.reset();
+  copy_.reset();
 }
 
-pages::SqliteCopy& SqliteEngine::replica() const {
-  if (replica_) return *replica_;
+pages::PageCopy& SqliteEngine::replica() const {
+  if (copy_) return *copy_;
   throw ThrownError({.code = is_open_ ? ErrorCode::internal : ErrorCode::io_error,
                      .message = "The database " + file_->path.string() +
                                 (is_open_ ? " has no meta." : " could not be opened.")});
 }
 
 Writer& SqliteEngine::writer() {
-  if (&replica() != copy_)
-    throw ThrownError({.code = ErrorCode::internal, .message = "The format `rows` has no draft."});
-  throw_if_failed(copy_->check_level());
+  throw_if_failed(replica().check_level());
   if (!writer_) writer_ = std::make_unique<Writer>(*copy_, *file_->activity);
   return *writer_;
 }
@@ -73,13 +68,9 @@ std::string SqliteEngine::version() const {
   return sqlite3_libversion();
 }
 
-ClusterFormat SqliteEngine::format() const {
-  return replica_ && copy_ == nullptr ? ClusterFormat::rows : ClusterFormat::pages;
-}
-
 Result<void> SqliteEngine::execute(const std::string& sql) {
   return guarded([&]() -> Result<void> {
-    if (!replica_) {
+    if (!copy_) {
       Connection(file_->path, Connection::Access::write)
           .database()
           .exec("BEGIN;" + sql + "\n;COMMIT");
@@ -95,13 +86,13 @@ Result<void> SqliteEngine::execute(const std::string& sql) {
 }
 
 Result<std::optional<ClusterMeta>> SqliteEngine::read_meta() {
-  if (is_open_ && !replica_) return std::nullopt;
+  if (is_open_ && !copy_) return std::nullopt;
   return guarded([this]() -> Result<std::optional<ClusterMeta>> { return replica().read_meta(); });
 }
 
 Result<void> SqliteEngine::write_meta(const ClusterMeta& meta) {
   drop_draft();
-  if (replica_ || !is_open_) return change_copy([&] { return replica().write_meta(meta); });
+  if (copy_ || !is_open_) return change_copy([&] { return replica().write_meta(meta); });
   return guarded([&] {
     Result<void> added = add_meta(file_->path, meta, file_->policy);
     ++file_->generation;
@@ -266,7 +257,7 @@ bool SqliteEngine::can_commit_during_transaction() const {
 }
 
 void SqliteEngine::release() noexcept {
-  if (replica_) replica_->release();
+  if (copy_) copy_->release();
 }
 
 EntryRange SqliteEngine::missing_entries() const {
@@ -274,17 +265,17 @@ EntryRange SqliteEngine::missing_entries() const {
 }
 
 Result<std::optional<std::string>> SqliteEngine::find_outcome(const std::string& key) {
-  if (is_open_ && !replica_) return std::nullopt;
+  if (is_open_ && !copy_) return std::nullopt;
   return guarded(
       [&]() -> Result<std::optional<std::string>> { return replica().find_outcome(key); });
 }
 
 Position SqliteEngine::get_version() const {
-  return replica_ ? replica_->progress().applied : Position{};
+  return copy_ ? copy_->progress().applied : Position{};
 }
 
 Digest SqliteEngine::get_digest() const {
-  return replica_ ? replica_->progress().digest : Digest{};
+  return copy_ ? copy_->progress().digest : Digest{};
 }
 
 // Free pages count, as they do in the size of the file.
@@ -293,17 +284,17 @@ std::uint64_t SqliteEngine::size_bytes() const {
 }
 
 Result<void> SqliteEngine::check_health() {
-  if (is_open_ && !replica_) return {};
+  if (is_open_ && !copy_) return {};
   return guarded([this] { return replica().check_health(); });
 }
 
 Result<std::uint64_t> SqliteEngine::flush() {
-  if (is_open_ && !replica_) return 0;
+  if (is_open_ && !copy_) return 0;
   return guarded([this] { return replica().flush(); });
 }
 
 Result<void> SqliteEngine::free_space() {
-  return replica_ ? guarded([this] { return replica_->free_space(); }) : Result<void>{};
+  return copy_ ? guarded([this] { return copy_->free_space(); }) : Result<void>{};
 }
 
 bool SqliteEngine::is_held_up_by_readers() const {
@@ -312,12 +303,7 @@ bool SqliteEngine::is_held_up_by_readers() const {
 
 Result<Position> SqliteEngine::copy_to(const std::filesystem::path& target, bool with_state) const {
   return copy_database(file_->path, target, [&](const std::filesystem::path& partial) {
-    if (copy_ == nullptr) {
-      const Position position = copy_rows(file_->path, partial);
-      file_->check_inode();
-      return position;
-    }
-    pages::PinnedCopy pinned(*copy_->committed());
+    pages::PinnedCopy pinned(*replica().committed());
     file_->check_inode();
     with_state ? write_snapshot(pinned, partial) : write_pages(pinned, partial);
     return pinned.row().progress.applied;
@@ -329,9 +315,8 @@ Result<Position> SqliteEngine::snapshot(const std::filesystem::path& target) {
 }
 
 Result<void> SqliteEngine::stream_snapshot(SnapshotPipe& pipe) {
-  if (copy_ == nullptr) return fail(ErrorCode::not_supported, "The format `rows` needs a file.");
   return guarded([&]() -> Result<void> {
-    pages::PinnedCopy pinned(*copy_->committed());
+    pages::PinnedCopy pinned(*replica().committed());
     file_->check_inode();
     const pages::CopyProgress& progress = pinned.row().progress;
     pipe.begin({.index = progress.applied.index, .digest = progress.digest});
@@ -361,10 +346,8 @@ Result<void> SqliteEngine::accept(const std::filesystem::path& file) {
 
 Result<void> SqliteEngine::make_snapshot_of(const std::filesystem::path& file,
                                             const ClusterMeta& meta,
-                                            const std::vector<KeyedOutcome>& outcomes,
-                                            ClusterFormat format) {
+                                            const std::vector<KeyedOutcome>& outcomes) {
   const auto all_outcomes = [&](const pages::OutcomeSink& take) {
-    if (auto* former = dynamic_cast<RowCopy*>(replica_.get())) former->for_each_outcome(take);
     for (const KeyedOutcome& outcome : outcomes) {
       take({.key = outcome.key,
             .expires_us = meta.elapsed_us + outcome.keep_us,
@@ -390,11 +373,7 @@ Result<void> SqliteEngine::make_snapshot_of(const std::filesystem::path& file,
       take(pages::record_of_note(pages::kRestoreNote, std::to_string(meta.applied.index)));
   };
   return guarded([&]() -> Result<void> {
-    if (format == ClusterFormat::pages) {
-      add_state_to_base(file, meta, all_outcomes, with_restore_note, file_->policy);
-    } else if (auto marked = mark_as_row_snapshot(file, meta, outcomes); !marked) {
-      return marked;
-    }
+    add_state_to_base(file, meta, all_outcomes, with_restore_note, file_->policy);
     return sync_file(file);
   });
 }
@@ -407,7 +386,7 @@ bool SqliteEngine::appends_to_base(const std::filesystem::path& file, std::uint6
 Result<void> SqliteEngine::restore(const std::filesystem::path& source) {
   std::error_code absent;
   // An earlier restore of the same file got this far before the process ended.
-  if (replica_ && std::filesystem::equivalent(source, file_->path, absent)) return {};
+  if (copy_ && std::filesystem::equivalent(source, file_->path, absent)) return {};
   const std::filesystem::path adopted = with_suffix(link_target(file_->path), ".restore");
   Result<void> done = guarded([&] {
     const auto own = copy_ != nullptr ? meta_of(copy_->row()) : read_meta().value_or(std::nullopt);
@@ -426,7 +405,7 @@ Result<void> SqliteEngine::restore(const std::filesystem::path& source) {
 Result<void> SqliteEngine::replace_file(const std::filesystem::path& adopted) {
   drop_draft();
   release();
-  if (replica_) replica_->empty_log();
+  if (copy_) copy_->empty_log();
   close();
   const std::filesystem::path target = link_target(file_->path);
   for (const char* suffix : {"-wal", "-shm", "-journal"}) {
@@ -437,7 +416,6 @@ Result<void> SqliteEngine::replace_file(const std::filesystem::path& adopted) {
   Result<void> renamed = rename_durably(adopted, target);
   ++file_->generation;
   open();
-  if (format() == ClusterFormat::rows) remove_database(pages::state_file_of(file_->path));
   return renamed;
 }
 

@@ -14,7 +14,6 @@ namespace quorate {
 struct DatabaseFile;
 namespace pages {
 class PageCopy;
-class SqliteCopy;
 }  // namespace pages
 class Writer;
 
@@ -33,7 +32,6 @@ class SqliteEngine : public ReplicatedEngine, public SnapshotSource, public Grou
   void put_back_files_on_close() override;
   Result<void> confirm_content() override;
   Result<void> trust_content() override;
-  ClusterFormat format() const override;
 
   Result<BatchOutcome> prepare(const Batch& batch, const PrepareLimits& limits) override;
   Result<BatchOutcome> prepare_step(const Transaction& step, const PrepareLimits& limits) override;
@@ -71,8 +69,7 @@ class SqliteEngine : public ReplicatedEngine, public SnapshotSource, public Grou
   Result<Position> backup(const std::filesystem::path& target) override;
   Result<void> accept(const std::filesystem::path& file) override;
   Result<void> make_snapshot_of(const std::filesystem::path& file, const ClusterMeta& meta,
-                                const std::vector<KeyedOutcome>& outcomes,
-                                ClusterFormat format) override;
+                                const std::vector<KeyedOutcome>& outcomes) override;
   bool appends_to_base(const std::filesystem::path& file, std::uint64_t bytes) const override;
   Result<void> restore(const std::filesystem::path& source) override;
   std::string guess_snapshot(std::uint64_t offset, std::size_t size) const override;
@@ -87,7 +84,7 @@ class SqliteEngine : public ReplicatedEngine, public SnapshotSource, public Grou
   void close();
   Result<void> reopen_and_trust(bool accepts_changes);
   // These two throw ThrownError if there is none.
-  pages::SqliteCopy& replica() const;
+  pages::PageCopy& replica() const;
   Writer& writer();
   template <typename Change>
   Result<void> change_copy(Change change);
@@ -97,9 +94,7 @@ class SqliteEngine : public ReplicatedEngine, public SnapshotSource, public Grou
 
   std::shared_ptr<DatabaseFile> file_;
   // Null while the database has no meta, and if it could not be opened after a restore.
-  std::unique_ptr<pages::SqliteCopy> replica_;
-  // The replica, if it has the format `pages`.
-  pages::PageCopy* copy_ = nullptr;
+  std::unique_ptr<pages::PageCopy> copy_;
   // Null while there is no draft.
   std::unique_ptr<Writer> writer_;
   bool is_open_ = false;

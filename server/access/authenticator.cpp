@@ -165,7 +165,7 @@ Authenticator::Authenticator(Cluster& cluster, const AuditLog& audit, AccessOpti
 // be certain, because then everybody may do everything. Returns null if it has to wait.
 Authenticator::KnownAccounts Authenticator::certain_accounts() {
   if (!is_settled_) {
-    // While only `main` or its upgrade is awaited, the users are known.
+    // While only `main` is awaited, the users are known.
     const Result<void> ready = cluster_.check_ready();
     if (ready || ready.error().code == ErrorCode::not_supported)
       is_settled_ = cluster_.known_accounts() != nullptr;

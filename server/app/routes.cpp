@@ -154,8 +154,6 @@ std::span<const Route> api_routes() {
       {HttpMethod::del, "/v1/settings/{name}", delete_setting, RouteBody::none, Permission::admin},
       {HttpMethod::get, "/v1/cluster", get_cluster, RouteBody::none, Permission::status},
       {HttpMethod::put, "/v1/cluster/mode", put_cluster_mode, RouteBody::json, Permission::admin},
-      {HttpMethod::post, "/v1/cluster/upgrade", post_cluster_upgrade, RouteBody::optional_json,
-       Permission::admin},
       {HttpMethod::post, "/v1/cluster/leader", post_cluster_leader, RouteBody::json,
        Permission::admin},
       {HttpMethod::post, "/v1/cluster/nodes", post_cluster_nodes, RouteBody::json,

@@ -5,7 +5,6 @@
 #include <memory>
 
 #include "clients/cli/commands/join_tokens.hpp"
-#include "clients/cli/commands/upgrade_command.hpp"
 #include "clients/cpp/client_command.hpp"
 #include "server/cli/backup_source.hpp"
 #include "server/cli/node_setup.hpp"
@@ -135,7 +134,6 @@ void add_cluster_commands(CLI::App& app, std::function<int()>& chosen,
   });
 
   add_join_token_command(cluster, chosen);
-  add_upgrade_command(cluster, chosen);
 }
 
 }  // namespace quorate

@@ -10,7 +10,6 @@
 #include "server/cluster/cluster_files.hpp"
 #include "server/cluster/copy_report.hpp"
 #include "server/cluster/recovery.hpp"
-#include "server/door/sql/former_database.hpp"
 
 namespace quorate {
 namespace {
@@ -79,11 +78,6 @@ int finish_recovery(const LocalCopy& kept, const std::vector<LocalCopy>& copies,
 }  // namespace
 
 int run_recover(const RecoverOptions& options, std::istream& in, std::ostream& out) {
-  for (const NodeConfig& node : options.cluster.nodes) {
-    if (!door::is_former_database(node)) continue;
-    return refuse(node.database +
-                  " was written by Quorate 0.1. Upgrade it first, with `quorate serve`.");
-  }
   const auto found = find_copies(options.cluster.nodes);
   if (!found) {
     const bool is_mistake = found.error().code != ErrorCode::io_error;

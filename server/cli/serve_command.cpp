@@ -38,10 +38,10 @@
 #include "server/cluster/cluster_member.hpp"
 #include "server/cluster/embedded_cluster.hpp"
 #include "server/diff/diff_workers.hpp"
+#include "server/door/door.hpp"
 #include "server/health/health_notifier.hpp"
 #include "server/history/webhooks/webhook_target.hpp"
 #include "server/http/http_server.hpp"
-#include "server/door/sql/sql_log_upgrade.hpp"
 #include "server/settings/settings_service.hpp"
 #include "server/telemetry/trace_exporter.hpp"
 
@@ -250,16 +250,17 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
   applied.connect(config);
   if (auto usable = check_webhook_authorities(config.history.webhook_authorities); !usable)
     return report(usable.error());
-  if (auto upgraded = door::upgrade_sql_logs(config.cluster, is_ending_signal_pending);
+  AdminTokenHolders token_holders(!access->is_open_to_all && !access->admin_token.empty());
+  access->peer_has_admin_token = [&token_holders] { return token_holders.includes_peer(); };
+  const Result<std::unique_ptr<NodeCredentials>> credentials = NodeCredentials::open(config);
+  if (!credentials) return report(credentials.error());
+  if (auto upgraded =
+          door::upgrade_files(config.cluster, (*credentials)->gate(), is_ending_signal_pending);
       !upgraded) {
     if (upgraded.error().code != ErrorCode::shutting_down) return report(upgraded.error());
     spdlog::info("{}", upgraded.error().message);
     return EXIT_SUCCESS;
   }
-  AdminTokenHolders token_holders(!access->is_open_to_all && !access->admin_token.empty());
-  access->peer_has_admin_token = [&token_holders] { return token_holders.includes_peer(); };
-  const Result<std::unique_ptr<NodeCredentials>> credentials = NodeCredentials::open(config);
-  if (!credentials) return report(credentials.error());
   const AuditLog audit(config.audit_log);
   PeerNotes notes;
   const bool checks_bootstrap = BootstrapCheck::applies_to(config);

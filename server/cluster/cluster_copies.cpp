@@ -7,6 +7,7 @@
 #include "config/setting_values.hpp"
 #include "core/util/waiting.hpp"
 #include "server/cluster/cluster_member_impl.hpp"
+#include "server/cluster/copy_check.hpp"
 #include "server/peer/peer_probe.hpp"
 
 namespace quorate {
@@ -49,20 +50,7 @@ Result<void> ClusterMember::Impl::check_for_original(const ClusterConfig& config
     }
     return {};
   }
-  const Member* known = stored.find(id);
-  if (known == nullptr || stored.members.size() == 1) return {};
-  if (!record.is_copy && known->peer != listening && is_twin_at(known->peer, options)) {
-    record.is_copy = true;
-    if (auto written = write_peer_record(node, record); !written)
-      spdlog::warn("node {}: {}", id, written.error().message);
-  }
-  if (!record.is_copy) return {};
-  return fail(ErrorCode::identity_mismatch,
-              "node " + id + " refuses to start: its files are a copy, and the original was " +
-                  "found running at " + known->peer +
-                  ". To run copies as a cluster of their own, give them a --cluster with only "
-                  "their own addresses. To move the node, stop the original, and then copy its "
-                  "files into an empty directory.");
+  return check_is_no_copy(node, options, stored, record);
 }
 
 void ClusterMember::Impl::watch_for_move(const std::stop_token& stop, const Membership& stored) {

@@ -177,25 +177,6 @@ bool can_replace_log(const std::string& engine_name, const NodeConfig& node) {
   return has_peers;
 }
 
-// Moves the database aside. A damaged database cannot tell which cluster it belongs to and may be
-// the last copy of something, so it is never deleted.
-Result<void> set_database_aside(const NodeConfig& node, const Error& damage) {
-  std::string mark = ".damaged";
-  const std::string target = link_target(node.database);
-  for (int i = 2; fs::exists(target + mark); ++i) mark = ".damaged-" + std::to_string(i);
-  const fs::path aside = target + mark;
-  spdlog::error("the database of node {} cannot be used, and is kept in {}: {}", node.id,
-                aside.string(), damage.message);
-  // Move the database first: without it, SQLite ignores a leftover write-ahead log.
-  for (const char* suffix : kDatabaseSuffixes) {
-    const std::string file = database_file(node.database, suffix);
-    if (!fs::exists(file)) continue;
-    const std::string kept = std::string(file).insert(file.size() - std::strlen(suffix), mark);
-    if (auto moved = system_disk().rename(file, kept); !moved) return moved;
-  }
-  return sync_directory(directory_of(aside));
-}
-
 // An empty database would overwrite the state, which is needed if the lost file is put back.
 Result<void> set_state_aside(const NodeConfig& node) {
   const std::string state = database_file(node.database, "-state");
@@ -229,6 +210,23 @@ Result<void> open_database(const std::string& engine_name, const NodeConfig& nod
 }
 
 }  // namespace
+
+Result<void> set_database_aside(const NodeConfig& node, const Error& damage) {
+  std::string mark = ".damaged";
+  const std::string target = link_target(node.database);
+  for (int i = 2; fs::exists(target + mark); ++i) mark = ".damaged-" + std::to_string(i);
+  const fs::path aside = target + mark;
+  spdlog::error("the database of node {} cannot be used, and is kept in {}: {}", node.id,
+                aside.string(), damage.message);
+  // Move the database first: without it, SQLite ignores a leftover write-ahead log.
+  for (const char* suffix : kDatabaseSuffixes) {
+    const std::string file = database_file(node.database, suffix);
+    if (!fs::exists(file)) continue;
+    const std::string kept = std::string(file).insert(file.size() - std::strlen(suffix), mark);
+    if (auto moved = system_disk().rename(file, kept); !moved) return moved;
+  }
+  return sync_directory(directory_of(aside));
+}
 
 Result<NodeFiles> open_node_files(const std::string& engine_name, const NodeConfig& node) {
   if (auto allowed = check_writable(node); !allowed) return fail(allowed);

@@ -75,6 +75,10 @@ Result<void> initialize_node_files(const NodeConfig& node, NodeFiles& files,
 // another database in its place.
 Result<void> replace_lost_database(const NodeConfig& node, NodeFiles& files, ConsistencyMode mode);
 
+// Moves the database aside. A damaged database cannot tell which cluster it belongs to and may be
+// the last copy of something, so it is never deleted.
+Result<void> set_database_aside(const NodeConfig& node, const Error& damage);
+
 // Where a log that has lost durable entries is moved to.
 std::string damaged_log_of(const NodeConfig& node);
 

@@ -35,7 +35,7 @@ void ClusterMember::Impl::try_to_begin() {
   if (done) return;
   const std::string& why = done.error().message;
   if (std::exchange(last_failure, why) != why)
-    spdlog::error("node {} cannot bootstrap the cluster: {}", id, why);
+    spdlog::error("node {} cannot {} the cluster: {}", id, given ? "join" : "bootstrap", why);
 }
 
 // Asks members if any are known, one after another, because one may have been removed or belong to
@@ -87,10 +87,7 @@ Result<void> ClusterMember::Impl::found(const std::map<NodeId, PeerHello>& prese
                             .preferred = node == id,
                             .peer = address});
   }
-  const bool are_all_current = std::ranges::all_of(config.member.initial, [&](const auto& each) {
-    return each.first == id || present.at(each.first).formats.newest >= kProtocolOfState;
-  });
-  if (are_all_current) cluster.membership.begin_with_state();
+  cluster.membership.begin_with_state();
   spdlog::info("node {} bootstraps cluster {} with {} nodes", id, cluster.cluster_id,
                cluster.membership.members.size());
   return belong(cluster, *empty ? Position{} : kAdopted);
@@ -102,7 +99,10 @@ Result<void> ClusterMember::Impl::belong(const ClusterAssignment& cluster, Posit
                                                   cluster.cluster_id + ", the configuration says " +
                                                   wanted_cluster_id + ".");
   }
-  releases.follow(cluster.membership);
+  if (cluster.membership.format != kNewestFormat) {
+    return fail(ErrorCode::identity_mismatch,
+                "the cluster has an earlier format. " + std::string(kWaysToUpgrade));
+  }
   const Member* member = cluster.membership.find(id);
   nodes->belong_to(cluster.cluster_id, member != nullptr && member->preferred);
   if (auto done = initialize_node_files(nodes->config().nodes.front(), files, cluster, base); !done)

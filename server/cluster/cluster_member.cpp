@@ -37,7 +37,6 @@ void ClusterMember::Impl::update_peers() {
   auto membership = nodes->committed_membership();
   if (!membership && witness != nullptr) membership = witness->committed_membership();
   if (!membership) return;
-  refuse_earlier_releases(*membership);
   const Membership before = std::exchange(last_membership, *membership);
   const bool is_news = before != *membership;
   for (const Member& member : before.members) {
@@ -63,15 +62,6 @@ void ClusterMember::Impl::update_peers() {
       endpoint->set_address(member.id, next_address(member));
   }
   tell_addresses(*membership);
-}
-
-// Also ends the connections from before the upgrade. The process learns why when it dials again.
-void ClusterMember::Impl::refuse_earlier_releases(const Membership& membership) {
-  releases.follow(membership);
-  const std::lock_guard lock(mutex);
-  for (const auto& [node, hello] : peers) {
-    if (!releases.admit(hello)) endpoint->forget(node);
-  }
 }
 
 // Where to look for a member that is not connected. It may have moved since it told the cluster its
@@ -144,12 +134,7 @@ bool ClusterMember::Impl::was_removed(const Member& member) {
 void ClusterMember::Impl::add_once_connected(NodeId node, std::string peer, Deadline deadline,
                                              Cluster::Callback<std::uint64_t> done) {
   const auto membership = nodes->committed_membership();
-  if (membership) refuse_earlier_releases(*membership);
   const bool is_member = membership && membership->find(node) != nullptr;
-  if (auto allowed = releases.check_candidate(node); !allowed) {
-    if (!is_member) endpoint->forget(node);
-    return done(fail(allowed));
-  }
   if (const auto member = introduced(node)) {
     if (was_removed(*member)) {
       return done(
@@ -216,7 +201,6 @@ Result<std::unique_ptr<ClusterMember>> ClusterMember::open(ClusterConfig config,
   impl->token_holders = &services.token_holders;
   impl->notes = &services.notes;
   impl->admission.emplace(node.id, services, files->latest_membership());
-  impl->releases.follow(files->latest_membership());
   auto options = member_peer_options(config, files->cluster_id(), files->stored.instance);
   if (!options) return fail(options);
   options->self.has_admin_token = services.token_holders.includes_self();
@@ -273,7 +257,6 @@ const ClusterConfig& ClusterMember::config() const {
 
 void ClusterMember::add_node(NodeId node, std::string peer, Deadline deadline,
                              Cluster::Callback<std::uint64_t> done) {
-  impl_->releases.expect_candidate(node);
   impl_->endpoint->set_address(node, peer);
   impl_->nodes->executor().post([impl = impl_.get(), node = std::move(node), peer = std::move(peer),
                                  deadline, done = std::move(done)]() mutable {

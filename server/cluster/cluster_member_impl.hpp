@@ -14,7 +14,6 @@
 #include "server/cluster/cluster_member.hpp"
 #include "server/cluster/local_nodes.hpp"
 #include "server/cluster/member_admission.hpp"
-#include "server/cluster/release_gate.hpp"
 #include "server/cluster/shared_witness.hpp"
 #include "server/peer/peer_endpoint.hpp"
 #include "server/peer/peer_notes.hpp"
@@ -28,7 +27,6 @@ struct ClusterMember::Impl final : PeerObserver, MessageReceiver {
   // --- PeerObserver, on the endpoint's thread ---
   // Once this node belongs to a cluster, the endpoint itself refuses nodes of other clusters.
   Result<void> admit(const PeerHello& hello) override {
-    if (auto allowed = releases.admit(hello); !allowed) return allowed;
     if (auto allowed = admission->admit(hello); !allowed) return allowed;
     if (wanted_cluster_id.empty() || hello.cluster_id.empty() ||
         hello.cluster_id == wanted_cluster_id) {
@@ -89,7 +87,6 @@ struct ClusterMember::Impl final : PeerObserver, MessageReceiver {
   void ask_to_join(const NodeId& asked);
   void update_branch();
   void update_peers();
-  void refuse_earlier_releases(const Membership& membership);
   std::string next_address(const Member& member) const;
   void tell_addresses(const Membership& membership);
   void begin_witness();
@@ -128,8 +125,6 @@ struct ClusterMember::Impl final : PeerObserver, MessageReceiver {
   PeerRecord record;
   // As of the last update_branch(). Only used on the executor.
   bool is_apart = false;
-
-  ReleaseGate releases;
 
   // Guards is_stopping, peers, branch, begin and refusal.
   std::mutex mutex;

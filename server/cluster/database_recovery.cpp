@@ -75,19 +75,15 @@ class DatabaseRecovery {
     Result<void> done = set_others_aside();
     if (done) done = recover_main();
     if (!done) return fail(done);
-    // The entries may have upgraded the cluster, and `main` may be behind the catalog.
+    // `main` may be behind the catalog.
     Membership membership = next_.cluster().membership;
     membership.members = begun.members;
-    membership.format = std::max(membership.format, begun.format);
-    if (former_.catalog.knows_cluster() ||
-        (log_.base() && log_.base()->membership.format >= ClusterFormat::catalog))
-      membership.format = std::max(membership.format, ClusterFormat::catalog);
     membership.settings = next_.cluster().settings;
     next_.begin_cluster(membership);
     if (membership.format >= ClusterFormat::catalog) shut_out_former_nodes();
     done = log.write({.hard_state = HardState{.term = end_.term, .voted_for = {}}});
-    if (done) done = log.install(end_, membership);
-    if (done && membership.format >= ClusterFormat::databases) done = write_catalog();
+    if (done) done = log.install(end_, next_.cluster().membership);
+    if (done) done = write_catalog();
     if (!done) return fail(done);
     return std::move(losses_);
   }

@@ -111,7 +111,6 @@ Result<Runtime> LocalNodes::Impl::open_data_node(const NodeConfig& node, NodeFil
                               .api_url = config.member.api_url,
                               .repair = repairs,
                               .is_altered = files.is_altered,
-                              .hosts_all_members = has_whole_cluster(),
                               .engine_name = config.engine,
                               .engine_version = files.engine->version(),
                               .engine = std::move(files.engine),

@@ -83,8 +83,7 @@ Verdict judge_links(const ClusterStatus& status, Counts counts) {
 }
 
 HealthReason reason_of_refusal(ErrorCode code) {
-  if (code == ErrorCode::disk_full) return HealthReason::disk_full;
-  return code == ErrorCode::not_supported ? HealthReason::upgrading : HealthReason::node_required;
+  return code == ErrorCode::disk_full ? HealthReason::disk_full : HealthReason::node_required;
 }
 
 }  // namespace

@@ -18,7 +18,6 @@ HealthReason reason_of_unreadiness(const Error& error) {
   switch (error.code) {
     case ErrorCode::shutting_down: return HealthReason::stopping;
     case ErrorCode::no_leader: return HealthReason::no_leader;
-    case ErrorCode::not_supported: return HealthReason::upgrading;
     default: return HealthReason::node_unavailable;
   }
 }

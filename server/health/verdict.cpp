@@ -10,7 +10,6 @@ std::string_view to_string(HealthReason reason) {
     case HealthReason::behind: return "behind";
     case HealthReason::no_leader: return "no_leader";
     case HealthReason::leader_silent: return "leader_silent";
-    case HealthReason::upgrading: return "upgrading";
     case HealthReason::no_majority: return "no_majority";
     case HealthReason::node_required: return "node_required";
     case HealthReason::last_copy: return "last_copy";

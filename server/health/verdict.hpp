@@ -19,8 +19,6 @@ enum class HealthReason : std::uint8_t {
   no_leader,
   // A leader is known, but has not responded.
   leader_silent,
-  // Writes wait for a change of the format.
-  upgrading,
   // Too few voters run and have the log.
   no_majority,
   // The mode requires a node that does not run.

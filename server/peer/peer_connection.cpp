@@ -103,10 +103,8 @@ void PeerConnection::send(const PeerControl& control) {
   enqueue({}, encode(control));
 }
 
-bool PeerConnection::send_note(std::string bytes) {
-  if (version_ < PeerNote::kSinceFormat) return false;
+void PeerConnection::send_note(std::string bytes) {
   enqueue(PeerSendQueue::Lane::normal, encode(PeerControl(PeerNote{std::move(bytes)})));
-  return true;
 }
 
 void PeerConnection::enqueue(std::optional<PeerSendQueue::Lane> lane, std::string payload) {

@@ -55,8 +55,8 @@ class PeerConnection : public std::enable_shared_from_this<PeerConnection> {
   void send(const Message& message);
   // Any thread; never blocks. Only drops the frame once the connection is closed.
   void send(const PeerControl& control);
-  // Like a message. Returns false if the peer's release knows no notes.
-  bool send_note(std::string bytes);
+  // Like a message.
+  void send_note(std::string bytes);
 
   // Closes the connection at once and drops everything queued. Idempotent. `reason` is a clause for
   // the log.

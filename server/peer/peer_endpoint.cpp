@@ -116,9 +116,10 @@ void PeerEndpoint::send(Message message) {
 bool PeerEndpoint::send_note(const NodeId& node, const std::string& instance, std::string bytes) {
   const std::shared_ptr<PeerConnection> connection = impl_->peer_table.routes().find(node);
   // These two fields of a hello never change.
-  return connection != nullptr && connection->hello().node == node &&
-         to_text(connection->hello().instance) == instance &&
-         connection->send_note(std::move(bytes));
+  const bool is_there = connection != nullptr && connection->hello().node == node &&
+                        to_text(connection->hello().instance) == instance;
+  if (is_there) connection->send_note(std::move(bytes));
+  return is_there;
 }
 
 bool PeerEndpoint::is_reachable(const NodeId& node) const {

@@ -33,8 +33,6 @@ struct Goodbye {
 };
 // See PeerNotes.
 struct PeerNote {
-  // The first wire format that has it.
-  static constexpr std::uint8_t kSinceFormat = 21;
   std::string bytes;
 };
 using PeerControl = std::variant<HostedNodesUpdate, Goodbye, PeerNote>;

@@ -76,7 +76,6 @@ bool parse_hex(std::string_view text, std::uint64_t& number) {
   return !text.empty() && code == std::errc() && last == end;
 }
 
-// Returns nullopt for a single number, which earlier releases sent as their protocol.
 template <typename Range>
 std::optional<Range> parse_range(std::string_view text) {
   Range range;
@@ -107,12 +106,13 @@ std::expected<PeerHello, PeerRefusal> parse_hello(const http::fields& fields) {
   PeerHello hello;
   hello.formats = parse_range<WireVersions>(protocol).value_or(WireVersions());
   if (!common_version(hello.formats, kWireVersions)) {
-    return std::unexpected(PeerRefusal{.status = 426,
-                                       .code = "wrong_protocol",
-                                       .detail = "This version of Quorate speaks the protocols " +
-                                                 range_text(kWireVersions) +
-                                                 " between nodes, not '" + printable(protocol) +
-                                                 "'. Upgrade a cluster by one release at a time."});
+    return std::unexpected(PeerRefusal{
+        .status = 426,
+        .code = "wrong_protocol",
+        .detail = "This version of Quorate speaks the protocols " + range_text(kWireVersions) +
+                  " between nodes, not '" + printable(protocol) +
+                  "'. Nodes upgrade one by one only from release 1.0. " +
+                  std::string(kWaysToUpgrade)});
   }
   const auto bad = [](std::string_view name) {
     return std::unexpected(

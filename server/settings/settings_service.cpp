@@ -162,9 +162,6 @@ Result<SettingsService::Warnings> SettingsService::make_change(SettingRequest wa
           "Keep a copy of this file outside the cluster. A restore asks for it as the key " +
           key->fingerprint() + ".");
   }
-  if (!cluster.is_upgraded)
-    warnings.emplace_back(
-        "The cluster now stores its settings, so it cannot go back to release 0.4.");
   return warnings;
 }
 

@@ -1,20 +1,8 @@
 """Clusters of processes as fixtures. A test that fails shows the end of each process's log."""
 
-import os
-
 import pytest
 
 import processes
-
-# These need the binary of another release, which `./dev upgrades` builds.
-collect_ignore = [] if "QUORATE_PREVIOUS" in os.environ else [
-    "test_previous_release.py", "test_databases_upgrade.py", "test_first_volume.py"]
-
-
-def clusters_of(request):
-    if not hasattr(request.node, "clusters"):
-        request.node.clusters = []
-    return request.node.clusters
 
 
 @pytest.hookimpl(hookwrapper=True)

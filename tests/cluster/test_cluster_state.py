@@ -28,7 +28,6 @@ def change_state(node: Node) -> int:
 def check_state(node: Node) -> None:
     assert requests.post(node.url + "/v1/query", json={"sql": "SELECT 1"}, timeout=60).status_code == 401
     assert node.request("GET", SETTING).json()["value"] == "2h"
-    assert node.status()["upgraded"] is True
 
 
 def busy_ticks(node: Node) -> int:

@@ -126,9 +126,7 @@ def test_both_releases_keep_one_history_while_tables_move(make_cluster: Any, las
     assert new.request("PUT", "/v1/users/root", {"role": "admin", "password": password}).ok
     user = {"role": "read", "tables": {"secret": "none"}, "password": password}
     assert new.session.put(new.url + "/v1/users/ann", json=user, auth=("root", password), timeout=60).ok
-    # Release 0.3 did not record that the first table became c, which she may read.
-    is_untraced = " 0.3." in " " + subprocess.check_output([last_release, "--version"], text=True)
-    visible = ["early", "late"] if is_untraced else ["unknown", "early", "late"]
+    visible = ["unknown", "early", "late"]
     for node in cluster:
         feed, versions = (node.session.get(node.url + path, auth=("ann", password), timeout=60)
                           for path in (f"/v1/changes?after={start}", "/v1/tables/a/rows/1/versions"))
@@ -141,12 +139,11 @@ def test_a_cluster_goes_back_with_its_backup(make_cluster: Any, last_release: pa
     place = tmp_path / "backups"
     flags = [*PATIENT, "--backup-to", place, "--backup-every-ms", "50", "--backup-snapshot-every-ms", "300"]
     cluster = make_cluster(1, flags=flags, start=False)
-    has_databases = " 0.3." not in " " + subprocess.check_output([last_release, "--version"], text=True)
     for count, binary in enumerate((last_release, BINARY, last_release), 1):
         node = start_all(cluster, [binary]).leader()
         statements = [{"sql": "CREATE TABLE IF NOT EXISTS t (a)"}, {"sql": "INSERT INTO t VALUES (1)"}]
-        assert not has_databases or count > 1 or node.request("PUT", "/v1/databases/shop", {}).ok
-        for prefix in ("", "/db/shop")[:1 + has_databases]:
+        assert count > 1 or node.request("PUT", "/v1/databases/shop", {}).ok
+        for prefix in ("", "/db/shop"):
             index = node.request("POST", prefix + "/v1/transactions", {"statements": statements}).json()["index"]
         wait_backed_up(cluster, index)
         former = node.log().count("a snapshot of")
@@ -157,4 +154,4 @@ def test_a_cluster_goes_back_with_its_backup(make_cluster: Any, last_release: pa
             subprocess.run([reader, "restore", "--from", place, "--db", target / "r.db"], check=True)
             counts = [sqlite3.connect(file).execute("SELECT count(*) FROM t").fetchone()
                       for file in target.rglob("*.db")]
-            assert counts == [(count,)] * (1 + has_databases)
+            assert counts == [(count,)] * 2

@@ -31,8 +31,7 @@ TEST_CASE(
     meta.digest = {.high = 1, .low = 2};
     meta.clock_us = 5'000'000;
     expect_ok(engine->accept(file));
-    expect_ok(engine->make_snapshot_of(file, meta, {{"kept", 1'000'000, "outcome"}},
-                                       ClusterFormat::pages));
+    expect_ok(engine->make_snapshot_of(file, meta, {{"kept", 1'000'000, "outcome"}}));
     CHECK(engine.value("SELECT count(*) FROM present") == integer(0));
 
     engine.detach_follower();
@@ -56,8 +55,8 @@ TEST_CASE("the same file makes equal content on every node") {
       const std::filesystem::path copy = engine->directory() / "copy";
       std::filesystem::copy_file(file, copy);
       expect_ok((*engine)->accept(copy));
-      expect_ok((*engine)->make_snapshot_of(copy, test_meta("n1"), {{"kept", 1'000'000, "outcome"}},
-                                            ClusterFormat::pages));
+      expect_ok(
+          (*engine)->make_snapshot_of(copy, test_meta("n1"), {{"kept", 1'000'000, "outcome"}}));
       engine->detach_follower();
       expect_ok((*engine)->restore(copy));
     }

@@ -21,24 +21,12 @@ def restart(cluster: Cluster, node: Node, binary: pathlib.Path) -> None:
     cluster.wait_ready(node).wait_members(*cluster.nodes)
 
 
-def check_no_way_back(cluster: Cluster, node: Node, last_release: pathlib.Path) -> None:
-    assert node.terminate() == 0
-    node.binary = last_release
-    cluster.start_node(node)
-    assert node.wait_ended() not in (None, 0)
-    node.binary = BINARY
-    cluster.start_node(node)
-    cluster.wait_ready(node)
-
-
-def test_the_way_back_is_open_until_the_cluster_is_upgraded(tmp_path: pathlib.Path, ending: Any, connect: Any) -> None:
+def test_the_way_back_stays_open(tmp_path: pathlib.Path, ending: Any, connect: Any) -> None:
     last_release = pathlib.Path(os.environ["QUORATE_LAST_RELEASE"])
     with contextlib.closing(Cluster(tmp_path, flags=FLAGS)) as cluster:
         for node in cluster:
             node.binary = last_release
         quorate(cluster.start(), "db", "create", "app.db")
-        # A cluster of a later release than 0.4 is upgraded from its start, and keeps its way back.
-        is_from_0_4 = "upgraded" not in cluster.leader().status()
         assert cluster.leader().request("PUT", "/v1/users/root", {"role": "admin", "password": "a long password"}).ok
         mount = Mount(urls_of(cluster), tmp_path, "mount")
         mount.command[mount.command.index(BINARY)] = last_release
@@ -57,22 +45,13 @@ def test_the_way_back_is_open_until_the_cluster_is_upgraded(tmp_path: pathlib.Pa
         with Load(cluster, writers=1, timeout_ms=30_000) as load:
             for binary in (BINARY, last_release, BINARY):
                 for node in cluster:
-                    if binary == BINARY and is_from_0_4:
-                        assert quorate(cluster, "cluster", "upgrade", check=False).returncode == 1
                     restart(cluster, node, binary)
                     use(node)
-            assert cluster.leader().status()["upgraded"] is not is_from_0_4
-            assert wait_until(lambda: quorate(cluster, "cluster", "upgrade", check=False).returncode == 0, PATIENCE_S)
-            assert cluster.leader().status()["upgraded"] is True
-            use(cluster["n3"])
         load.check()
         cluster.check_equal()
 
         node = cluster["n3"]
-        if is_from_0_4:
-            check_no_way_back(cluster, node, last_release)
-        else:
-            restart(cluster, node, last_release)
+        restart(cluster, node, last_release)
         assert len(node.request("GET", "/v1/users").json()["users"]) == len(steps) + 1
         assert rows(cluster, "app.db", "SELECT name FROM step") == [[name] for name in steps]
         assert not any("quarantined" in each.log_path.read_text() for each in cluster), cluster.log_tails()

@@ -1,8 +1,13 @@
+import os
+
 import pytest
 
 pytest.register_assert_rewrite("stored")
 
 from stored import Stored  # noqa: E402  (its assertions are to be rewritten)
+
+# It needs the binary of the last release, which `./dev upgrades` builds.
+collect_ignore = [] if "QUORATE_LAST_RELEASE" in os.environ else ["test_both_ways.py"]
 
 
 @pytest.fixture

@@ -54,7 +54,7 @@ def note_closed(database):
 
 
 @pytest.mark.parametrize("layout", ["embedded_stopped", "processes_stopped"])
-@pytest.mark.parametrize("release", ["661975b", "de06dacc", "fde1d31b", "9703e153"])
+@pytest.mark.parametrize("release", ["de06dacc", "fde1d31b", "9703e153"])
 def test_only_the_database_that_somebody_else_has_changed_is_doubted(unpack, release, layout):
     cluster = unpack(f"{release}/{layout}")
     databases = sorted(cluster.directory.rglob("data.db"))

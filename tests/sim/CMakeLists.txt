@@ -26,7 +26,6 @@ add_executable(quorate-sim
   tenant_faults.cpp
   tenants.cpp
   turns.cpp
-  upgrade.cpp
   world.cpp
   ../../server/health/cluster_verdicts.cpp
 )

@@ -44,7 +44,6 @@ void World::check_loss_during_catch_up() {
   const Membership& members = *committed_membership();
   const bool keeps_little = limits_.witness_retain_bytes < CoreLimits{}.witness_retain_bytes;
   if (lost == nullptr || members.voters() != 3 || !is_whole() || keeps_little ||
-      members.format < ClusterFormat::databases ||
       std::ranges::none_of(members.members, &Member::witness))
     return;
   const auto found = std::ranges::find_if(hosts_, [&](const auto& host) {

@@ -1,5 +1,4 @@
-// Admins who change users and settings under all faults. Some clusters begin with their state in
-// the catalog, some are upgraded on the way, and some keep it in `main`.
+// Admins who change users and settings under all faults.
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -20,9 +19,6 @@ std::string take_present(std::map<std::string, bool>& names) {
 }  // namespace
 
 void World::choose_cluster_state() {
-  state_.upgrades = scheduler_.random.chance(800);
-  if (!state_.upgrades || !network_.former_release.empty() || scheduler_.random.chance(500)) return;
-  memberships_[0].begin_with_state();
   memberships_[0].settings.values = {{kFirstSetting, "value"}};
   logged_members_[0] = memberships_[0];
   state_.settings.insert(kFirstSetting);
@@ -32,7 +28,7 @@ void World::run_admin() {
   if (!clients_run_) return;
   later(scheduler_.random.between(0, disturbs_ ? kSecond : 8 * kSecond), [this] {
     if (!clients_run_) return;
-    if (state_.upgrades && scheduler_.random.chance(300)) return change_setting();
+    if (scheduler_.random.chance(300)) return change_setting();
     MultiDbCoordinator& coordinator = coordinator_for_client();
     coordinator.latest_accounts([this, &coordinator, version = state_.versions.rbegin()->second,
                                  index = state_.settings_index](const auto& told) {

@@ -20,8 +20,6 @@ void Network::detach(const NodeId& node) {
 void Network::send(Message message) {
   ++sent;
   if (on_send) on_send(message);
-  if (auto* report = std::get_if<AppliedReport>(&message.body))
-    report->knows_state = report->knows_databases = message.from != former_release;
   if (scheduler_.random.chance(drop_per_thousand)) return;
   if (scheduler_.random.chance(duplicate_per_thousand)) deliver_later(message);
   deliver_later(std::move(message));

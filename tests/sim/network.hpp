@@ -54,8 +54,6 @@ class Network final : public Transport {
   bool keeps_order = true;
   bool tells_of_crashes = true;
   std::int64_t max_delay_us = 2'000;
-  // Its reports arrive as if it ran release 0.3. Empty for none.
-  NodeId former_release;
   std::uint64_t sent = 0;
   // Sees each message as it leaves its node.
   std::function<void(const Message&)> on_send;

@@ -53,15 +53,6 @@ class SimEngine final : public MemoryEngine, public GroupCommitter {
         guess_(std::move(guess)),
         on_run_(std::move(on_run)) {}
 
-  // Content with an outcome under this key pretends to be of release 0.2. No base has it.
-  static constexpr const char* kRowsMark = "rows";
-  static bool has_rows(const MemoryDisk& content) {
-    return content.current()->outcomes.find(kRowsMark) != nullptr;
-  }
-  ClusterFormat format() const override {
-    return has_rows(*content_) ? ClusterFormat::rows : ClusterFormat::pages;
-  }
-
   Result<BatchOutcome> prepare(const Batch& batch, const PrepareLimits& limits) override {
     before_prepare_(batch);
     changes_.clear();

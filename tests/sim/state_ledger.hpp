@@ -11,8 +11,6 @@
 namespace quorate::sim {
 
 struct StateLedger {
-  // Whether they also change settings, which upgrades the cluster.
-  bool upgrades = false;
   std::uint64_t attempts = 0;
   // Whether each user must exist, or must not. Those in doubt are not listed.
   std::map<std::string, bool> users;

@@ -13,20 +13,10 @@ void World::follow_log(const Host& host, Index commit) {
   for (Index index = catalog_.position().index + 1; index <= commit && host.log.holds(index);
        ++index) {
     const Entry& entry = host.log.at(index);
-    if (entry.database != kMainDatabase &&
-        logged_members_.rbegin()->second.format < ClusterFormat::databases)
-      throw Violation("entry " + std::to_string(index) + " names a database before the upgrade");
-    if (entry.database == kClusterEntry &&
-        logged_members_.rbegin()->second.format < ClusterFormat::catalog)
-      throw Violation("entry " + std::to_string(index) + " changes a state that is still in main");
     if (is_unfinished_part(entry)) ledgers_.at(entry.database).unfinished_parts.insert(index);
     if (entry.kind == EntryKind::mode) logged_modes_[index] = decode_mode(*entry.payload).value();
-    if (entry.kind == EntryKind::membership) {
-      const Membership& before = logged_members_.rbegin()->second;
-      const Membership& after = logged_members_[index] = parse_membership(*entry.payload).value();
-      if (after.format < before.format)
-        throw Violation("entry " + std::to_string(index) + " takes the upgrade back");
-    }
+    if (entry.kind == EntryKind::membership)
+      logged_members_[index] = parse_membership(*entry.payload).value();
     [[maybe_unused]] const Result<void> changed = catalog_.apply(entry);
   }
 }
@@ -107,28 +97,6 @@ void World::check_receipt(const Write& write, const WriteReceipt& receipt) {
         !prepared_[receipt.transaction_id].contains(host->config.id))
       throw Violation("dual_write acknowledged " + which + " without " + host->config.id);
   }
-}
-
-// No database is created while a member runs a release that could not store it.
-void World::check_former_release() {
-  run_until(scheduler_.now_us() + kSecond / 2);
-  const Host* const head = leader();
-  if (head != nullptr && head->config.id != network_.former_release) {
-    Ledger& ledger = new_ledger();
-    std::optional<Result<DatabaseInfo>> info;
-    change_catalog({.id = ledger.info.id, .name = ledger.info.name},
-                   [&info](const Result<DatabaseInfo>& answer) { info = answer; });
-    await(info);
-    see_naming(ledger, *info);
-    ledger.is_settled = true;
-    std::optional<Result<std::uint64_t>> upgraded;
-    coordinator_for_client().change_settings(
-        {}, operator_options(), [&upgraded](auto index) { upgraded = std::move(index); });
-    await(upgraded);
-    if (logged_members_.rbegin()->second.format >= ClusterFormat::databases && leader() == head)
-      throw Violation("the cluster was upgraded while " + network_.former_release + " ran 0.3");
-  }
-  network_.former_release.clear();
 }
 
 // Writes to one database only, until every data node has cut its log beyond where it ends now. A

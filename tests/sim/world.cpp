@@ -17,7 +17,7 @@ void check_fit(const NodeId& id, const std::string& complaint) {
 
 // The control of a rule needs further databases exactly if the rule is about them.
 bool has_databases(std::uint64_t seed, std::optional<Rule> broken) {
-  return broken ? *broken >= Rule::databases_need_all_members : seed % 2 == 1;
+  return broken ? *broken >= Rule::wait_for_own_proposals : seed % 2 == 1;
 }
 
 }  // namespace
@@ -109,10 +109,10 @@ World::World(std::uint64_t seed, std::optional<Rule> broken, bool verbose)
   }
   network_.on_send = [this](const Message& message) { check_vote(message); };
   settle_settings();
-  logged_members_[0] = memberships_[0] = first_membership();
+  memberships_[0] = first_membership();
+  memberships_[0].begin_with_state();
+  logged_members_[0] = memberships_[0];
   logged_modes_[0] = first_mode_ = mode;
-  if (has_databases_ && random.chance(200))
-    network_.former_release = memberships_[0].members.back().id;
   if (has_databases_) choose_cluster_state();
   for (auto& host : hosts_) {
     if (!host->is_out) begin(*host);
@@ -456,13 +456,10 @@ void World::run_scenarios() {
 }
 
 Summary World::run() {
-  if (scheduler_.random.chance(100) && memberships_[0].format < ClusterFormat::catalog)
-    start_with_upgrade();
   for (auto& host : hosts_) {
     if (!host->is_out && !is_up(*host)) start(*host);
   }
   create_tables();
-  if (!network_.former_release.empty()) check_former_release();
   reconcile();
   run_with_faults();
   check_progress();

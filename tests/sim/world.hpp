@@ -331,7 +331,6 @@ class World {
   void check_list(const std::map<DatabaseId, Ledger>& before, const DatabasePage& page);
   void check_failure(const Ledger& ledger, const Error& error);
   void check_receipt(const Write& write, const WriteReceipt& receipt);
-  void check_former_release();
   void check_compaction();
   void write_to_each_database();
   std::string left_to_do(Host& host);
@@ -347,9 +346,6 @@ class World {
   void check_state(const Accounts& accounts, const ClusterSettings& settings,
                    const std::string& where) const;
   void check_cluster_state();
-
-  // upgrade.cpp
-  void start_with_upgrade();
 
   // members.cpp
   Membership first_membership() const;

@@ -115,7 +115,7 @@ def test_the_guides_are_short():
 def test_only_the_pages_about_upgrading_name_earlier_releases():
     pages = [ROOT / "README.md", *NARRATIVE, *DOCS.glob("reference/*.md")]
     naming = [name(page) for page in pages if re.search(EARLIER_RELEASE, without_blocks(page.read_text()))]
-    assert naming == ["docs/operating/old-data.md", "docs/operating/upgrading.md"]
+    assert naming == ["docs/operating/old-data.md"]
 
 
 def test_no_page_uses_a_wrong_term():

@@ -56,12 +56,3 @@ def test_a_patch_that_does_not_fit_stops_the_build(source, tmp_path):
     done = take(source, script=shutil.copy(SCRIPT, tmp_path / "tools"))
     assert done.returncode == 1 and "9-again.diff does not fit" in done.stderr
     assert not (tmp_path / "target").exists()
-
-
-def test_an_earlier_release_gets_the_sqlite_that_it_was_tested_with(tmp_path):
-    subprocess.run(["bash", "-euc", 'source tools/releases.sh; unpack_release fde1d31b "$0"', tmp_path], cwd=ROOT,
-                   check=True)
-    subprocess.run(["tools/sqlite_source.sh", "sqlite"], cwd=tmp_path, check=True, timeout=500)
-    released = subprocess.check_output(["git", "show", "fde1d31b:tools/sqlite_source.sh"], cwd=ROOT, text=True)
-    assert (tmp_path / "tools/sqlite_source.sh").read_text() != released
-    assert f"PINNED_SHA256={checksum(tmp_path / 'sqlite/sqlite3.c')}" in released

@@ -6,9 +6,9 @@
 #include "core/storage/file.hpp"
 #include "core/storage/space_reserve.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
+#include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/import/application_mark.hpp"
 #include "engines/sqlite/import/snapshot_file.hpp"
-#include "server/door/rows/row_copy.hpp"
 #include "engines/sqlite/schema/schema.hpp"
 
 namespace quorate {
@@ -74,13 +74,8 @@ Result<void> check_snapshot_as(const fs::path& source, const fs::path& target,
                                const std::optional<ClusterMeta>& own,
                                const DatabasePolicy& policy) {
   link_or_copy(source, target);
-  if (has_state(target)) {
-    adopt_snapshot(target, own, policy);
-  } else if (!policy.has_own_table) {
-    throw_damage("it is not a snapshot");
-  } else if (auto adopted = adopt_row_snapshot(target, own); !adopted) {
-    return adopted;
-  }
+  if (!has_state(target)) throw_damage("it is not a snapshot");
+  adopt_snapshot(target, own, policy);
   return sync_file(target);
 }
 

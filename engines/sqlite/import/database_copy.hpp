@@ -18,7 +18,7 @@ Result<Position> copy_database(const std::filesystem::path& source,
                                const std::filesystem::path& target,
                                const std::function<Position(const std::filesystem::path&)>& write);
 
-// Turns a snapshot of either format into a checked, durable file at `target`, with the node_id and
+// Turns a snapshot into a checked, durable file at `target`, with the node_id and
 // role of `own`. If the file system supports hard links, both are the same file: the snapshot then
 // changes too, but remains a snapshot until it is opened as a database. Can be repeated after an
 // interruption at any point. Errors: corrupt (also for the other kind of database), io_error.

@@ -7,8 +7,6 @@
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/import/plain_database.hpp"
 #include "engines/sqlite/import/snapshot_file.hpp"
-#include "server/door/rows/row_copy.hpp"
-#include "engines/sqlite/pages/copy/page_copy.hpp"
 #include "engines/sqlite/schema/schema.hpp"
 
 namespace quorate {
@@ -33,7 +31,7 @@ bool belongs_to_state(const fs::path& file) {
 }
 
 // Fails with anything but SQLITE_CORRUPT for a file that may be another program's.
-std::unique_ptr<pages::SqliteCopy> open_by_format(const fs::path& file) {
+std::unique_ptr<pages::PageCopy> open_by_format(const fs::path& file) {
   // A reader could not roll back the journal that another program has left.
   SQLite::Database database = open_own_database(file, true);
   database.exec("PRAGMA writable_schema = ON");
@@ -42,15 +40,23 @@ std::unique_ptr<pages::SqliteCopy> open_by_format(const fs::path& file) {
     throw_damage("_cluster_meta is not as it was written");
   if (!format) return nullptr;
   if (pages::is_later_format(format)) pages::throw_later_format(database, *format);
-  if (!pages::is_format_of_pages(format)) return std::make_unique<RowCopy>(file);
+  if (!pages::is_format_of_pages(format)) throw ThrownError(unconverted_database(file));
   return std::make_unique<pages::PageCopy>(file, pages::load_own_row(database),
                                            pages::find_own_page(database));
 }
 
 }  // namespace
 
-std::unique_ptr<pages::SqliteCopy> open_replica(const fs::path& file,
-                                                const DatabasePolicy& policy) {
+Error unconverted_database(const fs::path& file) {
+  return {.code = ErrorCode::not_supported,
+          .message =
+              "Release 0.1 or 0.2 has written " + file.string() +
+              ". `quorate serve` upgrades it, if its log and a majority of the nodes are intact. "
+              "If only the log is not, move this node's database and log away: it joins again. "
+              "Without a majority, run `quorate recover` of that release first."};
+}
+
+std::unique_ptr<pages::PageCopy> open_replica(const fs::path& file, const DatabasePolicy& policy) {
   if (has_state(file)) unpack_snapshot(file);
   try {
     return policy.has_own_table ? open_by_format(file) : open_plain_database(file);

@@ -7,14 +7,17 @@
 #include <memory>
 
 #include "core/storage/database_policy.hpp"
-#include "engines/sqlite/pages/copy/replica.hpp"
+#include "engines/sqlite/pages/copy/page_copy.hpp"
 
 namespace quorate {
 
 // Returns null if the database has never belonged to a cluster. That one, a damaged one and one of
 // a later release are left as they are.
-std::unique_ptr<pages::SqliteCopy> open_replica(const std::filesystem::path& file,
-                                                const DatabasePolicy& policy);
+std::unique_ptr<pages::PageCopy> open_replica(const std::filesystem::path& file,
+                                              const DatabasePolicy& policy);
+
+// The error for a database that has not passed server/door.
+Error unconverted_database(const std::filesystem::path& file);
 
 // Whether nothing in the database belongs to the user.
 bool is_blank_database(const std::filesystem::path& file);

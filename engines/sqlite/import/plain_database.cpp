@@ -46,7 +46,7 @@ std::optional<SQLite::Database> index_in_memory_if_full(const fs::path& file) {
 
 // VACUUM erases the stamp. The state's checkpoint tells what it was, if the files were closed in
 // order. Only then has SQLite removed the state's write-ahead log.
-std::unique_ptr<pages::SqliteCopy> open_rewritten(const fs::path& file) {
+std::unique_ptr<pages::PageCopy> open_rewritten(const fs::path& file) {
   if (!fs::exists(pages::state_file_of(file)) ||
       fs::exists(with_suffix(link_target(pages::state_file_of(file)), "-wal")))
     pages::throw_missing_stamp();
@@ -65,7 +65,7 @@ std::unique_ptr<pages::SqliteCopy> open_rewritten(const fs::path& file) {
 
 }  // namespace
 
-std::unique_ptr<pages::SqliteCopy> open_plain_database(const fs::path& file) {
+std::unique_ptr<pages::PageCopy> open_plain_database(const fs::path& file) {
   const std::optional<std::uint64_t> size = system_disk().size_of(file);
   if (size == 0) return nullptr;
   const auto index = index_in_memory_if_full(file);

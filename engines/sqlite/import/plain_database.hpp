@@ -7,14 +7,14 @@
 #include <memory>
 #include <optional>
 
-#include "engines/sqlite/pages/copy/replica.hpp"
+#include "engines/sqlite/pages/copy/page_copy.hpp"
 
 namespace quorate {
 
 // Returns null if the database has not been created yet. If the file has content but no stamp, see
 // PageCopy::open_unstamped(). It then fails with SQLITE_CORRUPT unless the file is sound and was
 // closed in order.
-std::unique_ptr<pages::SqliteCopy> open_plain_database(const std::filesystem::path& file);
+std::unique_ptr<pages::PageCopy> open_plain_database(const std::filesystem::path& file);
 
 // Replaces the files with an empty database that has this meta, durably, with three fsyncs. If it
 // is interrupted, the database has not been created.

@@ -6,7 +6,6 @@
 #include "core/util/running_digest.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/import/application_mark.hpp"
-#include "server/door/rows/cluster_meta.hpp"
 #include "engines/sqlite/pages/layout/header_stamp.hpp"
 #include "engines/sqlite/pages/state/copy_state.hpp"
 
@@ -31,7 +30,7 @@ struct Head {
   PageNumber own_page = 0;
   std::uint64_t pages_digest = 0;
   std::uint32_t sqlite_version = 0;
-  // See Checkpoint::is_repair. Stored only if true; release 0.4 ignores it.
+  // See Checkpoint::is_repair. Stored only if true.
   bool is_repair = false;
 };
 
@@ -394,10 +393,8 @@ void unpack_snapshot(const fs::path& file) {
 
 Result<ClusterMeta> read_snapshot_meta(const fs::path& file) {
   return guarded([&]() -> Result<ClusterMeta> {
-    if (has_state(file)) return Input(file).read_head().meta;
-    SQLite::Database former = open_leniently(file);
-    if (pages::find_file_format(former) != 2) throw_damage("it is not a snapshot");
-    return load_meta(former).value();
+    if (!has_state(file)) throw_damage("it is not a snapshot");
+    return Input(file).read_head().meta;
   });
 }
 

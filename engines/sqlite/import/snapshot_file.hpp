@@ -45,7 +45,7 @@ void adopt_snapshot(const std::filesystem::path& file, const std::optional<Clust
 // long as has_state() is true.
 void unpack_snapshot(const std::filesystem::path& file);
 
-// Returns the meta in a snapshot of either format, and leaves the file as it is. Errors: corrupt,
+// Returns the meta in a snapshot, and leaves the file as it is. Errors: corrupt,
 // io_error.
 Result<ClusterMeta> read_snapshot_meta(const std::filesystem::path& file);
 

@@ -6,8 +6,8 @@
 #include "core/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
+#include "engines/sqlite/import/node_database.hpp"
 #include "engines/sqlite/import/plain_database.hpp"
-#include "server/door/rows/cluster_meta.hpp"
 #include "engines/sqlite/pages/files/page_file.hpp"
 #include "engines/sqlite/pages/state/state_database.hpp"
 #include "engines/sqlite/schema/schema.hpp"
@@ -49,11 +49,11 @@ Result<InspectedDatabase> inspect_database(const std::filesystem::path& file) {
     InspectedDatabase found{.content = digest_content(database)};
     const std::optional<std::int64_t> format = pages::find_file_format(database);
     if (pages::is_later_format(format)) pages::throw_later_format(database, *format);
-    std::optional<pages::OwnRow> row;
-    if (pages::is_format_of_pages(format)) row = pages::load_own_row(database);
-    if (!format) row = find_plain_row(file);
-    found.meta = row ? meta_of(*row) : load_meta(database);
+    if (format && !pages::is_format_of_pages(format)) return fail(unconverted_database(file));
+    const std::optional<pages::OwnRow> row =
+        format ? pages::load_own_row(database) : find_plain_row(file);
     if (!row) return found;
+    found.meta = meta_of(*row);
     add_state(file, *row, found);
     found.has_changed_pages =
         digest_of_pages(file, format ? pages::find_own_page(database) : 0) != row->pages_digest;

@@ -406,7 +406,7 @@ Result<HistoryPage> SqliteReader::read_history(const HistoryQuery& query) {
     close_if_restored();
     const std::uint64_t index = file_->stored_index;
     if (!history_) {
-      // A database of release 0.2 has no state yet.
+      // A database without a meta has no state yet.
       const std::filesystem::path state = pages::state_file_of(file_->path);
       if (!std::filesystem::exists(state)) return HistoryPage{.through = index};
       history_ = std::make_unique<HistoryReader>(state);

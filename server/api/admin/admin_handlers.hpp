@@ -23,7 +23,6 @@ HandlerResult delete_grant(const ClusterServices& services, const HttpRequest& r
 HandlerResult get_cluster(const ClusterServices& services, const HttpRequest& request);
 HandlerResult get_cluster_identity(const ClusterServices& services, const HttpRequest& request);
 HandlerResult put_cluster_mode(const ClusterServices& services, const HttpRequest& request);
-HandlerResult post_cluster_upgrade(const ClusterServices& services, const HttpRequest& request);
 HandlerResult post_cluster_verify(const ServedDatabase& served, const HttpRequest& request);
 HandlerResult post_cluster_leader(const ClusterServices& services, const HttpRequest& request);
 HandlerResult post_cluster_nodes(const ClusterServices& services, const HttpRequest& request);

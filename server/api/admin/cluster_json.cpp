@@ -100,7 +100,6 @@ JsonTree to_json(const Health& health) {
   json["health"] = {{"can_read", to_json(health.can_read)},
                     {"can_commit", to_json(health.can_commit)},
                     {"safe_to_stop", to_json(health.safe_to_stop)}};
-  json["upgraded"] = status.is_upgraded;
   if (status.backup) json["backup"] = to_json(*status.backup);
   return json;
 }

@@ -9,7 +9,6 @@
 #include "server/access/account_marks.hpp"
 #include "server/api/admin/account_changes.hpp"
 #include "server/api/admin/admin_handlers.hpp"
-#include "server/api/admin/cluster_upgrade.hpp"
 #include "server/api/admin/grant_json.hpp"
 #include "server/api/admin/node_admission.hpp"
 #include "server/api/admin/user_request.hpp"
@@ -267,11 +266,6 @@ HandlerResult put_user(const ClusterServices& services, const HttpRequest& reque
         *decoded->password, former == nullptr ? "" : former->password_hash);
     if (!hash) co_return fail(hash);
     password_hash = std::move(*hash);
-  }
-  if (decoded->in_main.role == UserRole::database_admin) {
-    const Result<std::uint64_t> upgraded = co_await upgrade_cluster(
-        services.process.cluster, request, deadline_after(services.limits.core.default_timeout));
-    if (!upgraded) co_return fail(upgraded);
   }
   bool is_new = false;
   const auto change = [&](const Accounts& accounts) -> Result<AccountsChange> {

@@ -8,7 +8,6 @@
 #include "config/setting_values.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/admin/cluster_json.hpp"
-#include "server/api/admin/cluster_upgrade.hpp"
 #include "server/api/admin/node_admission.hpp"
 #include "server/api/cluster_services.hpp"
 #include "server/api/handler_tools.hpp"
@@ -133,15 +132,6 @@ HandlerResult put_cluster_mode(const ClusterServices& services, const HttpReques
       co_await await_result<std::uint64_t>(deadline, std::move(start));
   if (!index) co_return fail(index);
   co_return changed(*index, {{"mode", to_string(mode)}, {"index", *index}});
-}
-
-HandlerResult post_cluster_upgrade(const ClusterServices& services, const HttpRequest& request) {
-  const Result<ClusterRequest> decoded = read_cluster_request(services.limits, request, {});
-  if (!decoded) co_return fail(decoded);
-  const Result<std::uint64_t> index =
-      co_await upgrade_cluster(services.process.cluster, request, deadline_after(decoded->timeout));
-  if (!index) co_return fail(index);
-  co_return changed(*index, {{"index", *index}});
 }
 
 HandlerResult post_cluster_verify(const ServedDatabase& served, const HttpRequest& request) {

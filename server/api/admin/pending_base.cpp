@@ -166,8 +166,7 @@ awaitable<Result<RestoreEnd>> PendingBase::send_chunks(const DatabaseAccess& acc
   }
   co_return RestoreEnd{.token = {random_number(), random_number()},
                        .total_bytes = digest.size(),
-                       .digest = digest.digest(),
-                       .is_base = true};
+                       .digest = digest.digest()};
 }
 
 awaitable<Result<std::uint64_t>> PendingBase::send(const DatabaseAccess& access,

@@ -137,7 +137,7 @@ awaitable<Result<void>> OpenTransaction::send_savepoints() {
     Result<WriteReceipt> receipt = co_await step(unsent, false);
     keep(std::move(unsent), receipt, Purpose::attempt);
     if (!receipt) {
-      // As by a leader of release 0.2.
+      // As by an engine without savepoints.
       const ErrorCode code = receipt.error().code;
       const bool is_refused = std::exchange(receipt.error().statement, std::nullopt) &&
                               (code == ErrorCode::sql_error || code == ErrorCode::forbidden_sql);

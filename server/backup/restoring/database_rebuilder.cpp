@@ -10,6 +10,7 @@
 #include "server/backup/restoring/database_replay.hpp"
 #include "server/cluster/database_files.hpp"
 #include "server/cluster/node_databases.hpp"
+#include "server/door/row_backup.hpp"
 
 namespace quorate {
 namespace {
@@ -138,7 +139,7 @@ Result<void> DatabaseRebuilder::spool_log(const Starts& starts, EntrySpool& spoo
 Result<void> DatabaseRebuilder::rebuild(const Start& start, EntrySpool& spool,
                                         const OnRebuilt& on_rebuilt) {
   const DatabaseId id = start.record.info.id;
-  Result<OpenedDatabase> database = open_at(start);
+  Result<OpenedDatabase> database = open_at(start, spool);
   if (!database && start.snapshot && is_lost(database.error()))
     lost_.insert(name_of_part(*start.snapshot, 1));
   if (!database) return fail(database);
@@ -166,10 +167,14 @@ Result<void> DatabaseRebuilder::rebuild(const Start& start, EntrySpool& spool,
   return on_rebuilt(id, *database->engine);
 }
 
-Result<OpenedDatabase> DatabaseRebuilder::open_at(const Start& start) {
+Result<OpenedDatabase> DatabaseRebuilder::open_at(const Start& start, EntrySpool& spool) {
   const std::filesystem::path path = node_.database + ".download";
+  std::optional<Digest> digest;
   if (start.snapshot) {
     if (auto read = download(*start.snapshot, path); !read) return fail(read);
+    const Result<bool> is_converted = convert(*start.snapshot, path, spool);
+    if (!is_converted) return fail(is_converted);
+    if (!*is_converted) digest = start.snapshot->digest;
   }
   Result<OpenedDatabase> database = store_->open(start.record.info.id);
   if (!database) return database;
@@ -182,9 +187,25 @@ Result<OpenedDatabase> DatabaseRebuilder::open_at(const Start& start) {
   std::error_code ignored;
   std::filesystem::remove(path, ignored);
   if (!done) return fail(done);
-  if (!start.snapshot || engine.get_digest() == start.snapshot->digest) return database;
+  if (!start.snapshot || !digest || engine.get_digest() == *digest) return database;
   return fail(ErrorCode::corrupt,
               "The file " + name_of_part(*start.snapshot, 1) + " belongs to another snapshot.");
+}
+
+// The entries that the door leaves go back into the spool.
+Result<bool> DatabaseRebuilder::convert(const BackupSnapshot& snapshot,
+                                        const std::filesystem::path& path, EntrySpool& spool) {
+  return door::convert_row_snapshot(path, snapshot.digest, [&](const door::TakeRows& take) {
+    return spool.drain(snapshot.database, [&](std::span<const Entry> entries) -> Result<void> {
+      if (auto wanted = reader_.check_wanted(); !wanted) return wanted;
+      for (const Entry& entry : entries) {
+        const Result<bool> is_taken = take(entry);
+        if (!is_taken) return fail(is_taken);
+        if (auto added = *is_taken ? Result<void>() : spool.add(entry); !added) return added;
+      }
+      return {};
+    });
+  });
 }
 
 Result<void> DatabaseRebuilder::remove(DatabaseId id) {

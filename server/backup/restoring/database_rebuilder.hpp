@@ -52,7 +52,9 @@ class DatabaseRebuilder {
   Result<void> spool_log(const Starts& starts, EntrySpool& spool);
   Result<void> rebuild(const Start& start, EntrySpool& spool, const OnRebuilt& on_rebuilt);
   Result<void> download(const BackupSnapshot& snapshot, const std::filesystem::path& path);
-  Result<OpenedDatabase> open_at(const Start& start);
+  Result<bool> convert(const BackupSnapshot& snapshot, const std::filesystem::path& path,
+                       EntrySpool& spool);
+  Result<OpenedDatabase> open_at(const Start& start, EntrySpool& spool);
   Result<void> remove(DatabaseId id);
 
   BackupReader& reader_;

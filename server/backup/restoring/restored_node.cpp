@@ -86,12 +86,13 @@ Result<void> RestoredCluster::begin(const NodeConfig& node, Index index) {
   meta->membership.members = {
       {.id = node.id, .instance = stored->instance, .preferred = true, .peer = {}}};
   catalog_.begin_cluster(meta->membership);
+  meta->membership = catalog_.cluster().membership;
   Result<void> done = engine.write_meta(*meta);
   if (done) done = (*log)->set_identity({.cluster_id = id_, .node = node.id});
   if (done) done = (*log)->install(end, meta->membership);
   if (done) done = (*log)->write({.hard_state = HardState{.term = end.term, .voted_for = {}}});
   if (done) done = catalog_.apply(made_up_entry(end, kMainDatabase, EntryKind::noop));
-  if (!done || meta->membership.format < ClusterFormat::databases) return done;
+  if (!done) return done;
   return write_catalog_file(system_disk(), catalog_file_of(node),
                             {.cluster_id = id_, .instance = stored->instance, .catalog = catalog_});
 }

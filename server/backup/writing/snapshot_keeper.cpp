@@ -22,11 +22,6 @@ std::string name_for_backup(const DatabaseDirectory& databases, DatabaseId id) {
   return name.empty() ? database_id_text(id) : name;
 }
 
-bool SnapshotKeeper::has_catalog() const {
-  const std::shared_ptr<const Catalog> known = parts_.databases.known_catalog();
-  return !known || known->cluster().membership.format >= ClusterFormat::databases;
-}
-
 bool SnapshotKeeper::is_awaited(const BackupCatalog& files) const {
   const std::vector<BackupManifest> all = files.all_manifests();
   return is_log_lost_ || all.empty() ||
@@ -130,13 +125,12 @@ Result<void> SnapshotKeeper::begin(const Round& round) {
   if (!renews && !is_manifest_due_ && needs_.due().empty()) return {};
   const std::shared_ptr<const Catalog> known = parts_.databases.known_catalog();
   if (!known) return fail(ErrorCode::node_unavailable, "This node has no list of the databases.");
-  const bool is_listed = known->cluster().membership.format >= ClusterFormat::databases;
-  if (is_listed && known->position().index < parts_.unfinished.end()) return {};
+  if (known->position().index < parts_.unfinished.end()) return {};
   Job job{.manifest = {.index = known->position().index,
                        .log_after = renews ? parts_.unfinished.all_after()
                                            : files.all_manifests().back().log_after},
           .catalog = *known};
-  if (renews && is_listed) {
+  if (renews) {
     if (auto planned = plan_renewal(files, job); !planned) return planned;
   }
   if (std::exchange(is_renewal_due_, false)) {
@@ -208,7 +202,6 @@ Result<void> SnapshotKeeper::take_listed(const Round& round, BackupWriter::Order
 
 Result<void> SnapshotKeeper::take_named(const Round& round, BackupWriter::Order order) {
   BackupCatalog& files = round.files;
-  if (!has_catalog()) order.idle_index = 0;
   order.idle_digest = round.node.digest;
   // An earlier one would need the file's chunks, which the manifest does not keep.
   order.least_index = std::max(order.least_index, parts_.unfinished.replaced_at(order.database));
@@ -242,12 +235,10 @@ Result<void> SnapshotKeeper::take_named(const Round& round, BackupWriter::Order 
 }
 
 Result<void> SnapshotKeeper::add_name(BackupCatalog& files, BackupSnapshot snapshot) {
-  snapshot.has_databases = has_catalog();
+  snapshot.has_databases = true;
   if (auto added = parts_.writer.add_file(files, name_of(snapshot)); !added) return added;
   files.snapshots.push_back(snapshot);
   parts_.watch.note_written(snapshot);
-  // Without a catalog, this file stands for the manifest too.
-  if (!snapshot.has_databases) is_log_lost_ = false;
   return {};
 }
 

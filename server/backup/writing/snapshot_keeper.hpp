@@ -81,7 +81,6 @@ class SnapshotKeeper {
   Result<void> add_name(BackupCatalog& files, BackupSnapshot snapshot);
   Result<void> finish(const Round& round);
   void want(DatabaseId id);
-  bool has_catalog() const;
 
   const Parts parts_;
   SnapshotNeeds needs_;

@@ -20,10 +20,10 @@ class SnapshotParts {
 // Reads the database while the parts are taken, and needs no room on the disk.
 std::unique_ptr<SnapshotParts> stream_snapshot_parts(RunningCluster& cluster, DatabaseId id);
 
-// Whether a stream has failed for a reason that a copy does not have: the content has the format of
-// release 0.2, or so much is written that a copy is the smaller burden.
+// Whether a stream has failed for a reason that a copy does not have: so much is written that a
+// copy is the smaller burden.
 inline bool needs_copy(const Error& error) {
-  return error.code == ErrorCode::not_supported || error.code == ErrorCode::overloaded;
+  return error.code == ErrorCode::overloaded;
 }
 
 // Copies the database first, to a file that is removed afterwards.

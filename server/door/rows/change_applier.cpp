@@ -8,8 +8,8 @@
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/base/statement_text.hpp"
-#include "server/door/rows/inexact_key.hpp"
 #include "engines/sqlite/schema/schema.hpp"
+#include "server/door/rows/inexact_key.hpp"
 
 namespace quorate {
 namespace {

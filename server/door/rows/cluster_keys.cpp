@@ -24,23 +24,12 @@ SQLite::Database& created(SQLite::Database& database) {
 }  // namespace
 
 ClusterKeys::ClusterKeys(SQLite::Database& database)
-    : find_(created(database),
-            "SELECT outcome FROM _cluster_keys WHERE key = ? AND expires_us > ?"),
-      keep_(database,
+    : keep_(created(database),
             "INSERT OR REPLACE INTO _cluster_keys (key, expires_us, outcome) VALUES (?, ?, ?)"),
       remove_(database,
               "DELETE FROM _cluster_keys WHERE key IN (SELECT key FROM _cluster_keys WHERE "
               "expires_us <= ? "
               "ORDER BY expires_us, key LIMIT ?)") {}
-
-std::optional<std::string> ClusterKeys::find(const std::string& key, std::int64_t now_us) {
-  find_.bindNoCopy(1, key);
-  find_.bind(2, now_us);
-  std::optional<std::string> outcome;
-  if (find_.executeStep()) outcome = find_.getColumn(0).getString();
-  find_.reset();
-  return outcome;
-}
 
 void ClusterKeys::keep(const KeyedOutcome& outcome, std::int64_t now_us) {
   keep_.bindNoCopy(1, outcome.key);

@@ -4,7 +4,6 @@
 
 #include <SQLiteCpp/Statement.h>
 
-#include <optional>
 #include <string>
 
 #include "core/storage/replicated_engine.hpp"
@@ -18,14 +17,12 @@ class ClusterKeys {
   explicit ClusterKeys(SQLite::Database& database);
 
   // `now_us` is ClusterMeta::elapsed_us.
-  std::optional<std::string> find(const std::string& key, std::int64_t now_us);
   void keep(const KeyedOutcome& outcome, std::int64_t now_us);
   // Removes some of the expired outcomes, oldest first. Removes more than the `added` ones of a
   // commit, so that they do not accumulate.
   void remove_expired(std::int64_t now_us, std::size_t added);
 
  private:
-  SQLite::Statement find_;
   SQLite::Statement keep_;
   SQLite::Statement remove_;
 };

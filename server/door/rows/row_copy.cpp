@@ -6,7 +6,6 @@
 #include "core/storage/file.hpp"
 #include "core/storage/paced_writeback.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
-#include "engines/sqlite/pages/layout/page_changes.hpp"
 #include "engines/sqlite/schema/indexes.hpp"
 #include "engines/sqlite/schema/schema.hpp"
 
@@ -60,17 +59,8 @@ Result<void> RowCopy::begin_writing() {
   return watch_.check_unchanged();
 }
 
-Result<void> RowCopy::write_meta(const ClusterMeta& meta) {
-  release();
-  store_meta(connection_.database(), meta);
-  meta_ = meta;
-  return log_.sync();
-}
-
 // A row that differs from the leader's is overwritten. The copies are compared before the switch.
 Result<void> RowCopy::apply(std::string_view changes) {
-  if (pages::are_page_changes(changes))
-    return fail(ErrorCode::corrupt, "A log entry has pages, and this copy still takes rows.");
   if (auto begun = begin_writing(); !begun || changes.empty()) return begun;
   digest_.add_blob(changes);
   has_changes_ = true;
@@ -102,11 +92,6 @@ void RowCopy::release() noexcept {
   if (sqlite3_get_autocommit(connection_.handle()) == 0) connection_.database().tryExec("ROLLBACK");
 }
 
-Result<std::uint64_t> RowCopy::flush() {
-  if (auto synced = log_.sync(); !synced) return fail(synced);
-  return meta_.applied.index;
-}
-
 Result<void> RowCopy::check_health() {
   if (auto in_place = watch_.check_in_place(); !in_place) return in_place;
   return watch_.check_unchanged();
@@ -133,18 +118,15 @@ Result<void> mark_as_row_snapshot(const std::filesystem::path& file, const Clust
   return finish_snapshot(connection);
 }
 
-Result<void> adopt_row_snapshot(const std::filesystem::path& file,
-                                const std::optional<ClusterMeta>& own) {
+Result<void> adopt_row_snapshot(const std::filesystem::path& file, const ClusterMeta& own) {
   Connection connection(file, Connection::Access::write);
   SQLite::Database& database = connection.database();
   if (auto sound = check_for_damage(database); !sound) return sound;
   if (pages::find_file_format(database) != 2) throw_damage("it is not a snapshot");
   repair_indexes(database);
   ClusterMeta meta = load_existing_meta(database);
-  if (own) {
-    meta.node_id = own->node_id;
-    meta.role = own->role;
-  }
+  meta.node_id = own.node_id;
+  meta.role = own.role;
   store_meta(database, meta);
   return finish_snapshot(connection);
 }

@@ -10,9 +10,9 @@
 #include "core/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
-#include "server/door/rows/row_hash.hpp"
 #include "engines/sqlite/schema/indexes.hpp"
 #include "engines/sqlite/schema/table_list.hpp"
+#include "server/door/rows/row_hash.hpp"
 
 namespace quorate {
 namespace {

@@ -10,10 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "core/storage/links.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
-#include "engines/sqlite/connection/sqlite_setup.hpp"
-#include "engines/sqlite/pages/layout/own_row.hpp"
+#include "server/door/file_steps.hpp"
 #include "server/door/sql/former_restore.hpp"
 #include "server/door/sql/sql_runner.hpp"
 
@@ -24,27 +22,6 @@ namespace fs = std::filesystem;
 
 constexpr std::size_t kReadBytes = 8UL * 1024 * 1024;
 
-// As guarded(), but failures of the file system are those of the disk.
-template <typename Operation>
-auto attempt(Operation operation) -> decltype(operation()) {
-  return guarded([&]() -> decltype(operation()) {
-    try {
-      return operation();
-    } catch (const fs::filesystem_error& error) {
-      return fail(ErrorCode::io_error, error.what());
-    }
-  });
-}
-
-// Opens a file for reading. Without its write-ahead log, that creates no file beside it.
-SQLite::Database open_for_reading(const fs::path& file, bool with_wal) {
-  prepare_sqlite();
-  std::string uri = "file:";
-  for (const char c : fs::absolute(file).string())
-    uri += c == '%' ? "%25" : c == '?' ? "%3f" : c == '#' ? "%23" : std::string(1, c);
-  return {uri + (with_wal ? "" : "?immutable=1"), SQLITE_OPEN_READONLY | SQLITE_OPEN_URI};
-}
-
 // Returns nullopt if the file does not tell.
 std::optional<bool> is_former(const fs::path& file, bool with_wal) {
   const auto found = attempt([&]() -> Result<std::optional<bool>> {
@@ -53,11 +30,6 @@ std::optional<bool> is_former(const fs::path& file, bool with_wal) {
     return has_former_tables(database);
   });
   return found.value_or(std::nullopt);
-}
-
-bool has_wal(const fs::path& file) {
-  std::error_code absent;
-  return fs::file_size(link_target(file) += "-wal", absent) > 0 && !absent;
 }
 
 // Another version of SQLite may compute other keys for these indexes, and then cannot change or

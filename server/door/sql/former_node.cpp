@@ -5,9 +5,10 @@
 #include <filesystem>
 
 #include "core/storage/log_rescue.hpp"
-#include "core/wire/batch_codec.hpp"
 #include "server/cluster/cluster_files.hpp"
 #include "server/cluster/file_access.hpp"
+#include "server/door/file_steps.hpp"
+#include "server/door/sql/sql_entries.hpp"
 
 namespace quorate::door {
 namespace {
@@ -15,10 +16,6 @@ namespace {
 constexpr const char* kRejoin =
     "If a majority of the nodes is intact, move this node's database and log away: it joins "
     "again, and fetches everything from the others.";
-
-bool is_failure_of_disk(const Error& error) {
-  return error.code == ErrorCode::io_error || error.code == ErrorCode::disk_full;
-}
 
 std::unexpected<Error> damaged(const std::string& file, const Error& error) {
   if (is_failure_of_disk(error)) return fail(error);
@@ -44,9 +41,8 @@ Result<FormerNode> FormerNode::check(const NodeConfig& node, const std::string& 
 }
 
 Result<void> FormerNode::check_files(const std::string& cluster_id) {
-  auto lock = system_disk().lock_directory(node_.log);
+  const auto lock = system_disk().lock_directory(node_.log);
   if (!lock) return fail(lock);
-  lock_ = std::move(*lock);
   const bool is_quarantined = std::filesystem::exists(node_.database + ".quarantined");
   auto meta = read_former_meta(node_, !is_quarantined);
   if (!meta) return damaged("its database", meta.error());
@@ -58,7 +54,6 @@ Result<void> FormerNode::check_files(const std::string& cluster_id) {
   if (log->damage.empty() && log->owner.instance == 0) log->damage = "it is empty";
   if (!log->damage.empty())
     return damaged("its log", {.code = ErrorCode::corrupt, .message = log->damage});
-  instance_ = log->owner.instance;
   const LogIdentity& owner = log->owner.identity;
   for (const Result<void>& same :
        {check_same("cluster id", meta_.cluster_id, cluster_id),
@@ -89,11 +84,8 @@ std::optional<Position> FormerNode::applied() const {
   return is_trusted_ ? std::optional(meta_.applied) : std::nullopt;
 }
 
-Result<void> FormerNode::open_log() {
-  lock_.reset();
-  auto log = FileLogStore::open(node_.log);
-  if (!log) return refusal(log.error());
-  log_ = std::move(*log);
+Result<void> FormerNode::begin(LogStore& log) {
+  log_ = &log;
   if (!meta_.is_snapshot) return {};
   // The snapshot comes last, because it is what makes a restart repeat these steps.
   Result<void> done = log_->install(meta_.applied, meta_.membership);
@@ -115,7 +107,7 @@ Result<void> FormerNode::finish(std::optional<Index> last) {
   }
   if (done) done = convert_database(node_, is_current);
   if (!done) return refusal(done.error());
-  spdlog::info("node {} is upgraded from Quorate 0.1", node_.id);
+  spdlog::info("node {} has applied the log of Quorate 0.1", node_.id);
   return {};
 }
 
@@ -123,8 +115,6 @@ Result<void> FormerNode::catch_up(Index last) {
   if (last > meta_.applied.index) {
     spdlog::info("node {} applies entries {} to {} of Quorate 0.1", node_.id,
                  meta_.applied.index + 1, last);
-    // Has the copies compared, because other nodes may have run this SQL with another SQLite.
-    note_closed(node_);
   }
   if (auto applied = apply_entries(node_, *log_, last); !applied) return applied;
   // No running node can apply these entries, so one that lacks them must get a snapshot.

@@ -2,32 +2,26 @@
 // node and, where there is one, the way out.
 #pragma once
 
-#include <memory>
 #include <optional>
 
 #include "core/cluster/cluster_config.hpp"
-#include "core/storage/file_log_store.hpp"
 #include "server/door/sql/former_database.hpp"
 
 namespace quorate::door {
 
 class FormerNode {
  public:
-  // Locks the files and checks them without changing them: that they are sound, that they are this
+  // Checks the files without changing them: that they are sound, that they are this
   // node's, and that the SQL in the log runs. An empty `cluster_id` matches any cluster.
   static Result<FormerNode> check(const NodeConfig& node, const std::string& cluster_id);
 
   const NodeConfig& config() const { return node_; }
   const FormerMeta& meta() const { return meta_; }
-  Instance instance() const { return instance_; }
   // The position of the database; nullopt if 0.1 did not trust it.
   std::optional<Position> applied() const;
 
-  // Opens the log for writing, after which 0.1 cannot read it. Completes the installation of a
-  // snapshot, if 0.1 had begun one.
-  Result<void> open_log();
-  // Precondition: open_log() has succeeded.
-  FileLogStore& log() { return *log_; }
+  // Completes the installation of a snapshot, if 0.1 had begun one. The node's log must stay open.
+  Result<void> begin(LogStore& log);
 
   // Applies the committed entries up to `last`, drops them from the log, and converts the database.
   // Without `last`, or if an entry fails, the node re-syncs from another one once it runs.
@@ -41,11 +35,8 @@ class FormerNode {
 
   NodeConfig node_;
   FormerMeta meta_;
-  Instance instance_ = 0;
   bool is_trusted_ = true;
-  // Held until the log is opened.
-  std::shared_ptr<void> lock_;
-  std::unique_ptr<FileLogStore> log_;
+  LogStore* log_ = nullptr;
 };
 
 }  // namespace quorate::door

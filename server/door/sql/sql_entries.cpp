@@ -34,6 +34,13 @@ Result<Decoded> if_complete(const Decoder& in, Decoded decoded) {
 
 }  // namespace
 
+bool is_outdated(const Entry& entry) {
+  const bool has_version = entry.kind == EntryKind::batch || entry.kind == EntryKind::mode ||
+                           entry.kind == EntryKind::barrier || entry.kind == EntryKind::restore;
+  return has_version && !entry.payload->empty() &&
+         static_cast<std::uint8_t>(entry.payload->front()) <= kLastVersion;
+}
+
 Result<SqlBatch> decode_sql_batch(std::string_view payload) {
   Decoder in(payload);
   const std::uint8_t version = get_version(in);

@@ -7,9 +7,13 @@
 #include <string_view>
 #include <vector>
 
+#include "core/consensus/types.hpp"
 #include "core/data/transaction.hpp"
 
 namespace quorate::door {
+
+// Whether 0.1 has written the entry.
+bool is_outdated(const Entry& entry);
 
 // A transaction with everything that makes it come out equal on every node.
 struct SeededTransaction {

@@ -145,7 +145,7 @@ void TailThread::look_around() {
 bool TailThread::judge_health(TimePoint now) {
   const Result<void> ready = cluster_.check_ready();
   healthy_at_ = std::min(healthy_at_, now);
-  // An upgrade leaves nothing to miss, and each hub notices if its own database is lacking.
+  // Each hub notices if its own database is lacking.
   if (ready || ready.error().code == ErrorCode::not_supported) {
     healthy_at_ = now;
     trouble_.store(nullptr);

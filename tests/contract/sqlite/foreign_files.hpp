@@ -41,8 +41,7 @@ inline std::string refusal_of(const std::filesystem::path& file) {
   }
   ClusterMeta meta = test_meta("n1");
   meta.applied = {.index = 1, .term = 1};
-  expect_ok(
-      engine->make_snapshot_of(file, meta, {{"k", 3'600'000'000, "o"}}, ClusterFormat::pages));
+  expect_ok(engine->make_snapshot_of(file, meta, {{"k", 3'600'000'000, "o"}}));
   engine.detach_follower();
   expect_ok(engine->restore(file));
   engine.apply({"CREATE TABLE later (id INTEGER PRIMARY KEY, v)",

@@ -205,7 +205,7 @@ TEST_CASE("sqlite: snapshots carry the history, and it goes on across a restore"
   expect_ok(other->accept(base));
   ClusterMeta meta = expect_value(other->read_meta()).value_or(ClusterMeta());
   meta.applied.index += 5;
-  expect_ok(other->make_snapshot_of(base, meta, {}, ClusterFormat::pages));
+  expect_ok(other->make_snapshot_of(base, meta, {}));
   expect_ok(other->restore(base));
   other.apply({"DELETE FROM t"});
   CHECK(records_after(*other, 0) == Lines{"insert t 1", "restore", "delete t 1"});

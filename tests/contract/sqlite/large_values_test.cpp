@@ -48,7 +48,7 @@ TEST_CASE("large values: the smallest and the largest pages bypass the WAL") {
     const TemporaryDirectory directory;
     const fs::path base = make(directory, "PRAGMA page_size = " + size + "; CREATE TABLE t (a)");
     expect_ok(engine->accept(base));
-    expect_ok(engine->make_snapshot_of(base, test_meta("n1"), {}, ClusterFormat::pages));
+    expect_ok(engine->make_snapshot_of(base, test_meta("n1"), {}));
     expect_ok(engine->restore(base));
     for (int i = 0; i < 2; ++i) engine.apply({kLargeInsert});
     CHECK(fs::file_size(with_suffix(engine.file(), "-wal")) < 1'500'000);
@@ -166,8 +166,7 @@ TEST_CASE("large values: a base is restored again after a crash, and copied only
       REQUIRE(expect_value(files->has_replacement(end)));
       expect_ok(files->prepare_replacement(*engine, end));
       CHECK(fs::exists(with_suffix(log, ".replacement-snapshot")) == (padding != 0));
-      const Result<void> done =
-          files->complete_replacement(*engine, test_meta("n1"), {}, ClusterFormat::pages);
+      const Result<void> done = files->complete_replacement(*engine, test_meta("n1"), {});
       REQUIRE(done.has_value() != is_interrupted);
       if (done) expect_ok(engine->restore(files->completed().value()));
       fs::remove(with_suffix(log, ".snapshot"));

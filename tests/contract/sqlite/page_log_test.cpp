@@ -39,7 +39,7 @@ void start_from(TestEngine& engine, const std::string& settings) {
   const fs::path file =
       make(directory, settings + "; CREATE TABLE t0 (id INTEGER PRIMARY KEY, a UNIQUE, b)");
   expect_ok(engine->accept(file));
-  expect_ok(engine->make_snapshot_of(file, test_meta("n1"), {}, ClusterFormat::pages));
+  expect_ok(engine->make_snapshot_of(file, test_meta("n1"), {}));
   engine.detach_follower();
   expect_ok(engine->restore(file));
 }
@@ -177,7 +177,7 @@ TEST_CASE("sqlite: indexes on expressions are rebuilt after another version has 
        "UPDATE sqlite_schema SET sql = replace(sql, 'x, 1', 'x, 2')");
   constexpr off_t kVersionField = 96;
   REQUIRE(::pwrite(File(file, O_WRONLY).descriptor(), "\0\x2e\x63\x01", 4, kVersionField) == 4);
-  expect_ok(engine->make_snapshot_of(file, test_meta("n1"), {}, ClusterFormat::pages));
+  expect_ok(engine->make_snapshot_of(file, test_meta("n1"), {}));
   expect_ok(engine->restore(file));
   REQUIRE(engine.value("PRAGMA integrity_check") != text("ok"));
   CHECK(engine->needs_batch());

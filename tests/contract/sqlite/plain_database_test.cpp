@@ -214,9 +214,9 @@ TEST_CASE("plain: a database is forked from main and back, by way of a base for 
     expect_value((*from)->backup(base));
     CHECK(whole_file(base).substr(72, 20) == std::string(20, '\0'));
     expect_ok((*from)->accept(base));
-    CHECK_FALSE((*to)->make_snapshot_of(base, test_meta("n1"), {}, ClusterFormat::pages));
+    CHECK_FALSE((*to)->make_snapshot_of(base, test_meta("n1"), {}));
     expect_ok((*to)->accept(base));
-    expect_ok((*to)->make_snapshot_of(base, test_meta("n1"), {}, ClusterFormat::pages));
+    expect_ok((*to)->make_snapshot_of(base, test_meta("n1"), {}));
     expect_ok((*to)->restore(base));
     // A plain database notes each restore for its mounts.
     ContentDigest content = to->content();

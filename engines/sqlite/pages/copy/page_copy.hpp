@@ -19,9 +19,9 @@
 #include <utility>
 #include <vector>
 
+#include "core/storage/replicated_engine.hpp"
 #include "engines/sqlite/pages/copy/page_writer.hpp"
 #include "engines/sqlite/pages/copy/pinned_copy.hpp"
-#include "engines/sqlite/pages/copy/replica.hpp"
 #include "engines/sqlite/pages/layout/page_changes.hpp"
 #include "engines/sqlite/pages/state/copy_state.hpp"
 
@@ -29,7 +29,7 @@ namespace quorate::pages {
 
 struct BatchGroup;
 
-class PageCopy final : public SqliteCopy {
+class PageCopy {
  public:
   // Opens a file that has this row in this page. For a plain database, they are its stamp and 0.
   PageCopy(const std::filesystem::path& file, OwnRow row, PageNumber own_page);
@@ -40,19 +40,21 @@ class PageCopy final : public SqliteCopy {
   static Result<void> create(const std::filesystem::path& file, PageNumber own_page,
                              const ClusterMeta& meta);
   // Takes a checkpoint if it can, so that the next start has nothing to apply again.
-  ~PageCopy() override;
+  ~PageCopy();
 
-  ClusterMeta read_meta() override;
-  Result<void> write_meta(const ClusterMeta& meta) override;
-  CopyProgress progress() const override { return progress_; }
-  Result<void> apply(std::string_view changes) override;
-  Result<void> commit_at(Position position, const MetaChange& change) override;
-  void release() noexcept override;
-  std::optional<std::string> find_outcome(const std::string& key) override;
-  Result<std::uint64_t> flush() override;
-  Result<void> free_space() override;
-  Result<void> check_health() override;
-  void empty_log() override;
+  // These work as in EngineReplica. After a failure, the caller calls release().
+  ClusterMeta read_meta();
+  Result<void> write_meta(const ClusterMeta& meta);
+  CopyProgress progress() const { return progress_; }
+  Result<void> apply(std::string_view changes);
+  Result<void> commit_at(Position position, const MetaChange& change);
+  void release() noexcept;
+  std::optional<std::string> find_outcome(const std::string& key);
+  Result<std::uint64_t> flush();
+  Result<void> free_space();
+  Result<void> check_health();
+  // Moves all of the write-ahead log into the database file, if possible.
+  void empty_log();
 
   // These work as in EngineReplica, but trust_content() does not check that the file is sound.
   // Without `accepts_changes`, it is confirm_content().

@@ -22,23 +22,14 @@ Entry state_entry(Index index, CatalogChange change) {
           .database = kClusterEntry};
 }
 
-ClusterMeta main_with_ann(bool is_upgraded) {
+ClusterMeta main_with_ann() {
   ClusterMeta main;
   main.applied = {.index = 3, .term = 1};
   main.mode = ConsistencyMode::dual_write;
   main.accounts = encode(adding_user(1, "ann"));
-  if (is_upgraded) {
-    main.membership.begin_with_state();
-    main.membership.settings.values = {{"first", "a\nb"}, {"empty", ""}};
-  }
+  main.membership.begin_with_state();
+  main.membership.settings.values = {{"first", "a\nb"}, {"empty", ""}};
   return main;
-}
-
-TEST_CASE("a catalog keeps the bytes of release 0.4 until the upgrade") {
-  Catalog catalog;
-  REQUIRE(adopt_state_of_main(catalog, main_with_ann(false)));
-  CHECK(catalog.cluster().accounts.version() == 1);
-  CHECK(catalog.encode() == Catalog().encode());
 }
 
 TEST_CASE("a log and a spare copy of different ages combine to one state") {
@@ -47,7 +38,7 @@ TEST_CASE("a log and a spare copy of different ages combine to one state") {
   REQUIRE(catalog.apply(state_entry(4, {.accounts = encode(adding_user(2, "bob"))})));
   REQUIRE(catalog.apply(state_entry(5, {.accounts = encode(adding_user(2, "rival"))})));
   REQUIRE(catalog.apply(state_entry(6, {.settings = {{"empty", std::nullopt}, {"next", "c"}}})));
-  ClusterMeta main = main_with_ann(true);
+  ClusterMeta main = main_with_ann();
   REQUIRE(adopt_state_of_main(catalog, main));
   Catalog stored = Catalog::decode(catalog.encode()).value();
   main.applied.index = 7;
@@ -64,7 +55,7 @@ TEST_CASE("a log and a spare copy of different ages combine to one state") {
 
 TEST_CASE("settings beyond their limit change nothing") {
   Catalog catalog;
-  const ClusterMeta main = main_with_ann(true);
+  const ClusterMeta main = main_with_ann();
   REQUIRE(adopt_state_of_main(catalog, main));
   const std::string large(kMaxClusterSettingsBytes, 'x');
   CHECK_FALSE(catalog.apply(state_entry(4, {.settings = {{"first", large}}})));
@@ -72,7 +63,7 @@ TEST_CASE("settings beyond their limit change nothing") {
 }
 
 TEST_CASE("a membership carries the upgrade and any settings") {
-  const Membership membership = main_with_ann(true).membership;
+  const Membership membership = main_with_ann().membership;
   const std::string text = to_text(membership);
   CHECK(parse_membership(text).value() == membership);
   for (const char* more : {"6", "61\n", "zz\n\n"}) CHECK_FALSE(parse_membership(text + more));

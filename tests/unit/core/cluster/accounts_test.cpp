@@ -96,32 +96,17 @@ TEST_CASE("whoever could not log in any more is refused") {
 }
 
 TEST_CASE("a change of the accounts must follow the latest version, and stay within the limits") {
-  const auto refusal = [](const AccountsChange& change, bool needs_whole) {
-    const auto entry = accounts_entry(sample(), encode(change), needs_whole);
+  const auto refusal = [](const AccountsChange& change) {
+    const auto entry = check_accounts_change(sample(), encode(change));
     return entry ? std::nullopt : std::optional(entry.error().code);
   };
-  CHECK(refusal({.version = 7}, false) == ErrorCode::precondition_failed);
+  CHECK(refusal({.version = 7}) == ErrorCode::precondition_failed);
   const AccountsChange large = adding(sample(), {.id = "t", .note = std::string(2'000'000, 'x')});
-  CHECK(refusal(large, false) == std::nullopt);
-  CHECK(refusal(large, true) == ErrorCode::limit_exceeded);
-  CHECK(refusal(adding(sample(), {.id = "t", .note = std::string(17UL << 20, 'x')}), false) ==
+  CHECK(refusal(large) == std::nullopt);
+  CHECK(refusal(adding(sample(), {.id = "t", .note = std::string(17UL << 20, 'x')})) ==
         ErrorCode::limit_exceeded);
   const User wide{.name = "w", .tables = {{std::string(2'000'000, 'x'), Access::read}}};
-  CHECK(refusal({.version = 8, .users = {{"w", wide}}}, false) == ErrorCode::limit_exceeded);
-}
-
-TEST_CASE("nodes of release 0.2 get all accounts with each change") {
-  const std::string change = encode(adding(sample(), {.id = "t2", .user = "ada"}));
-  const auto next = std::make_shared<const Accounts>(decode_accounts(change, sample()).value());
-  CHECK(accounts_entry(sample(), change, false) == change);
-  CHECK(accounts_entry(sample(), change, true) == encode(*next));
-  const auto sent_in = [&](std::uint8_t version) {
-    const Call call{.body = AccountsCall{.accounts = change, .result = next}};
-    const Message received = decode_message(encode(Message{.body = call}, version)).value();
-    return std::get<AccountsCall>(std::get<Call>(received.body).body).accounts;
-  };
-  CHECK(sent_in(15) == encode(*next));
-  CHECK(sent_in(16) == change);
+  CHECK(refusal({.version = 8, .users = {{"w", wide}}}) == ErrorCode::limit_exceeded);
 }
 
 constexpr DatabaseId kShop = 0xF000'0000'0000'0001;

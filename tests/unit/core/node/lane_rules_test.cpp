@@ -9,7 +9,6 @@ namespace {
 // Writes to a further database, which has the table t.
 struct PairWithTenant : NodePair {
   explicit PairWithTenant(std::optional<Rule> broken) : NodePair(broken) {
-    // The upgrade needs a report from b.
     wait(150'000);
     lanes.run_later();
     settle();

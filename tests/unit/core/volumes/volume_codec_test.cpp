@@ -60,16 +60,14 @@ TEST_CASE("a block's checksum ignores only the zeros at its end") {
   CHECK(block_checksum(std::string("\0a", 2)) != block_checksum("a"));
 }
 
-TEST_CASE("a catalog has the format of release 0.4 unless it has a volume") {
+TEST_CASE("a catalog keeps which databases are volumes") {
   Catalog catalog;
   const auto change_to = [&catalog](const CatalogChange& change) {
     REQUIRE(catalog.apply({.kind = EntryKind::catalog,
                            .payload = std::make_shared<const std::string>(encode(change)),
                            .database = change.id}));
     CHECK(Catalog::decode(catalog.encode()).value() == catalog);
-    const std::size_t volumes = catalog.page({.limit = 9, .only_volumes = true}).databases.size();
-    CHECK(catalog.encode().front() == (volumes == 0 ? 1 : 2));
-    return volumes;
+    return catalog.page({.limit = 9, .only_volumes = true}).databases.size();
   };
   CHECK(change_to({.id = 1, .name = "a"}) == 0);
   CHECK(change_to({.id = 2, .name = "b", .is_volume = true}) == 1);

@@ -54,7 +54,7 @@ TEST_CASE("only pages and the end of a base have a version that release 0.2 cann
   CHECK(encode_mode(ConsistencyMode::quorum).front() == 4);
   CHECK(encode(BarrierRecord{}).front() == 4);
   CHECK(encode(RestoreRecord{.bytes = "chunk"}, 0).front() == 4);
-  CHECK_FALSE(decode_restore(encode({.end = RestoreEnd{}}, 0))->end->is_base);
+  CHECK_FALSE(decode_restore(encode({.end = RestoreEnd{.is_base = false}}, 0))->end->is_base);
   const std::string base =
       encode({.end = RestoreEnd{.is_base = true, .is_switch = true, .last_write = 7}}, 0);
   CHECK(base.front() == 5);

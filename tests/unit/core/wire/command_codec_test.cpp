@@ -1,4 +1,4 @@
-// Tests that commands have the bytes and sizes of release 0.4, which knows them as statements. The
+// Tests that commands have the bytes and sizes of release 1.0, which knows them as statements. The
 // expected values are the output of that release's codec.
 #include "core/wire/command_codec.hpp"
 
@@ -19,7 +19,7 @@
 namespace quorate {
 namespace {
 
-constexpr std::uint8_t kFormatOfRelease04 = 20;
+constexpr std::uint8_t kFormatOfRelease10 = 22;
 
 // The digest of a request under an idempotency key is computed from these bytes.
 std::string statements_hex(const Transaction& transaction) {
@@ -28,12 +28,12 @@ std::string statements_hex(const Transaction& transaction) {
   return to_hex(out.take());
 }
 
-std::string forwarding_call(const Transaction& sent, std::uint8_t version = kFormatOfRelease04) {
+std::string forwarding_call(const Transaction& sent, std::uint8_t version = kFormatOfRelease10) {
   return encode({.from = "n1", .to = "n2", .body = Call{.body = WriteCall{.transaction = sent}}},
                 version);
 }
 
-Transaction after_forwarding(const Transaction& sent, std::uint8_t version = kFormatOfRelease04) {
+Transaction after_forwarding(const Transaction& sent, std::uint8_t version = kFormatOfRelease10) {
   const Result<Message> message = decode_message(forwarding_call(sent, version));
   REQUIRE(message.has_value());
   return std::get<WriteCall>(std::get<Call>(message->body).body).transaction;
@@ -52,7 +52,7 @@ void check_released(const Command::Body& body, std::size_t counted_bytes, const 
   }
 }
 
-TEST_CASE("settings and notes are written, read and counted as by release 0.4") {
+TEST_CASE("settings and notes are written, read and counted as by release 1.0") {
   check_released(sample_settings_command(), 110,
                  "010000000b0000007365745f686973746f727901000000043b0000000300000000000000"
                  "040000000000000001020000000000000001000000010000006101000000000000000100"
@@ -65,14 +65,14 @@ TEST_CASE("settings and notes are written, read and counted as by release 0.4") 
                  "00000000000000000000000000");
 }
 
-TEST_CASE("an undo is written, read and counted as by release 0.4") {
+TEST_CASE("an undo is written, read and counted as by release 1.0") {
   check_released(sample_undo_command(), 126,
                  "0100000004000000756e646f02000000042a000000000101000000740100000000000000"
                  "020000000300000000000000010100000061040000000000000001010100000000000000"
                  "0000000000000000000000000000");
 }
 
-TEST_CASE("a mount's steps are written, read and counted as by release 0.4") {
+TEST_CASE("a mount's steps are written, read and counted as by release 1.0") {
   check_released(sample_page_step(), 147,
                  "010000000b00000077726974655f70616765730100000004600000000301000000000000"
                  "000200000000000000010300000000000000040000000000000000010105000000000000"
@@ -96,7 +96,7 @@ TEST_CASE("a step of a volume is one BLOB") {
         "0000000000000000000000000000");
 }
 
-TEST_CASE("a command that continues a transaction is forwarded as by release 0.4") {
+TEST_CASE("a command that continues a transaction is forwarded as by release 1.0") {
   Transaction sent = page_command(sample_page_step());
   sent.id = "t";
   sent.lock = LockStep::continuation(4, {5, 6});
@@ -144,12 +144,6 @@ TEST_CASE("a client's statement with the name of a command stays SQL") {
       {.statements = {{.sql = "set_history", .parameters = {.positional = {Blob{"rows"}}}}}});
   CHECK_FALSE(has_commands(read));
   CHECK(read.statements.front().sql == "set_history");
-}
-
-TEST_CASE("in a format without commands, a command is invalid SQL") {
-  const Transaction read = after_forwarding(command_transaction(NoteCommand{"k"}), 18);
-  CHECK_FALSE(has_commands(read));
-  CHECK(read.statements.front().sql == "set_history_note");
 }
 
 }  // namespace

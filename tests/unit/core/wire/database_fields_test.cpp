@@ -1,4 +1,4 @@
-// Tests the fields that name a database, and that release 0.3 meets none of them.
+// Tests the fields that name a database.
 #include <doctest/doctest.h>
 
 #include "core/wire/wire_codec.hpp"
@@ -7,8 +7,6 @@
 
 namespace quorate {
 namespace {
-
-constexpr std::uint8_t kFormatOfOneDatabase = 19;
 
 std::string entry_bytes(EntryKind kind, DatabaseId database) {
   Encoder out;
@@ -29,12 +27,12 @@ std::optional<Entry> entry_from(const std::string& bytes) {
   return in.failed() || !in.at_end() ? std::nullopt : std::optional(read);
 }
 
-Message passed_on(MessageBody body, std::uint8_t version = kWireVersions.newest) {
+Message passed_on(MessageBody body) {
   const Message message{.from = "n1", .to = "n2", .body = std::move(body), .database = 7};
-  return decode_message(encode(message, version)).value();
+  return decode_message(encode(message)).value();
 }
 
-TEST_CASE("an entry of main has the bytes of release 0.3") {
+TEST_CASE("an entry of main names no database") {
   Encoder out;
   out.put(std::uint64_t{1});
   out.put(std::uint64_t{2});
@@ -63,31 +61,10 @@ TEST_CASE("an entry keeps its database, and has only the kinds that this can hav
   CHECK_FALSE(entry_from(names_main));
 }
 
-TEST_CASE("messages and calls name their database only in the new format") {
+TEST_CASE("messages and calls name their database") {
   const Call call{.id = 1, .body = OutcomeCall{.key = "k"}, .database = 8};
   CHECK(passed_on(call).database == 7);
   CHECK(std::get<Call>(passed_on(call).body).database == 8);
-  const Message former = passed_on(call, kFormatOfOneDatabase);
-  CHECK(former.database == kMainDatabase);
-  CHECK(std::get<Call>(former.body).database == kMainDatabase);
-}
-
-TEST_CASE("a report in the format of release 0.3 is of a node that knows no further databases") {
-  const AppliedReport report{.fetches_databases = true};
-  CHECK(std::get<AppliedReport>(passed_on(report).body).knows_databases);
-  CHECK(std::get<AppliedReport>(passed_on(report).body).fetches_databases);
-  CHECK_FALSE(
-      std::get<AppliedReport>(passed_on(report, kFormatOfOneDatabase).body).knows_databases);
-}
-
-TEST_CASE("the format of release 0.4 has nothing about volumes") {
-  const Call call{.body = MountsCall{.report = MountReport{.id = 1, .volume = 2}}};
-  for (const bool knows : {false, true}) {
-    const std::uint8_t version = knows ? 21 : 20;
-    CHECK(std::get<AppliedReport>(passed_on(AppliedReport{}, version).body).knows_state == knows);
-    const auto passed = std::get<Call>(passed_on(call, version).body);
-    CHECK(std::get<MountsCall>(passed.body).report->volume == (knows ? 2 : 0));
-  }
 }
 
 TEST_CASE("a page of databases keeps its fields") {

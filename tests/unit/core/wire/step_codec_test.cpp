@@ -1,5 +1,4 @@
-// Tests that steps and their errors have the bytes of release 0.3, which knows them only as
-// statements and conflicts.
+// Tests that steps have the bytes of release 1.0.
 #include <doctest/doctest.h>
 
 #include <string>
@@ -14,7 +13,7 @@
 namespace quorate {
 namespace {
 
-constexpr std::uint8_t kFormatOfRelease03 = 19;
+constexpr std::uint8_t kFormatOfRelease10 = 22;
 constexpr Digest kStepProgress{.high = 5, .low = 6};
 
 // Returns a little-endian integer of this width.
@@ -40,10 +39,10 @@ std::string released_step(const std::string& statements) {
          std::string(2 + 4 + 1, '\0');
 }
 
-std::string call_with_step(Transaction step, std::uint8_t version = kFormatOfRelease03) {
+std::string call_with_step(Transaction step) {
   step.id = "t";
   return encode({.from = "n1", .to = "n2", .body = Call{.body = WriteCall{.transaction = step}}},
-                version);
+                kFormatOfRelease10);
 }
 
 Transaction step_in_call(const std::string& bytes) {
@@ -52,24 +51,11 @@ Transaction step_in_call(const std::string& bytes) {
   return std::get<WriteCall>(std::get<Call>(message->body).body).transaction;
 }
 
-std::string reply_with_error(Error error) {
-  return encode({.from = "n2", .to = "n1", .body = CallReply{.answer = fail(std::move(error))}},
-                kFormatOfRelease03);
-}
-
-Error error_in_reply(const std::string& bytes, const Transaction& sent) {
-  const Result<Message> message = decode_message(bytes);
-  REQUIRE(message.has_value());
-  Error error = std::get<CallReply>(message->body).answer.error();
-  decode_step_error(sent, error);
-  return error;
-}
-
 Transaction selecting_step(LockStep lock) {
   return {.statements = {{.sql = "SELECT 1"}}, .lock = lock};
 }
 
-TEST_CASE("each kind of step is written and read as by release 0.3") {
+TEST_CASE("each kind of step is written and read as by release 1.0") {
   const auto check = [](const Transaction& step, const std::string& statements) {
     const std::string bytes = call_with_step(step);
     CHECK(bytes.contains(released_step(statements)));
@@ -101,38 +87,11 @@ TEST_CASE("a client's statement with the text of a continuation stays a statemen
   CHECK(read.statements.size() == 1);
 }
 
-TEST_CASE("in a format without steps, a continuation begins with a statement that conflicts") {
-  const Transaction step = selecting_step(LockStep::continuation(7, kStepProgress));
-  const Transaction read = step_in_call(call_with_step(step, 16));
-  CHECK_FALSE(is_step(read));
-  REQUIRE(read.statements.size() == 2);
-  CHECK(read.statements.front().repetition == Repetition{.answer = kStepProgress});
-}
-
-TEST_CASE("the digest of a commit is computed from the bytes of release 0.3") {
+TEST_CASE("the digest of a commit is computed from the bytes of release 1.0") {
   // Also if it takes no lock.
   Encoder out;
   put_statements(out, selecting_step(LockStep::continuation(0, kStepProgress)));
   CHECK(out.take() == released_continuation());
-}
-
-TEST_CASE("a refused continuation is written and read as a conflict at statement 0") {
-  const Transaction sent = selecting_step(LockStep::continuation(7, kStepProgress));
-  Error released = serialization_conflict();
-  released.statement = 0;
-  const std::string not_open = reply_with_error(released);
-  CHECK(reply_with_error(transaction_not_open()) == not_open);
-  CHECK(error_in_reply(not_open, sent).reason == ErrorReason::transaction_not_open);
-
-  released.node = "n2";
-  const std::string lost = reply_with_error(released);
-  CHECK(reply_with_error(lock_lost("n2")) == lost);
-  CHECK(error_in_reply(lost, sent).reason == ErrorReason::lock_lost);
-
-  // These are real conflicts.
-  CHECK_FALSE(must_reopen(error_in_reply(not_open, selecting_step(LockStep::opening(7)))));
-  released.statement = 1;
-  CHECK_FALSE(must_reopen(error_in_reply(reply_with_error(released), sent)));
 }
 
 TEST_CASE("clients see no reason for a refused continuation") {

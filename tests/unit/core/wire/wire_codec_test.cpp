@@ -191,7 +191,7 @@ TEST_CASE("a call keeps the ids of the request that it is made for") {
   CHECK(round_trip(Call{.id = 1, .body = StatusCall{}}).context.id.empty());
 }
 
-TEST_CASE("the state of the backup is sent only to a process that knows it") {
+TEST_CASE("the state of the backup is sent with the status") {
   ClusterStatus status = sample_status();
   status.backup = BackupReport{.index = 7, .failure = "Why.", .check_failure = "Because."};
   const auto sent_as = [&status](std::uint8_t version) {
@@ -200,8 +200,7 @@ TEST_CASE("the state of the backup is sent only to a process that knows it") {
     REQUIRE(decoded.has_value());
     return std::get<ClusterStatus>(*std::get<CallReply>(decoded->body).answer).backup;
   };
-  CHECK_FALSE(sent_as(17).has_value());
-  const BackupReport report = sent_as(18).value_or(BackupReport());
+  const BackupReport report = sent_as(kWireVersions.oldest).value_or(BackupReport());
   CHECK(report.index == 7);
   CHECK(report.failure == "Why.");
   CHECK(report.check_failure == "Because.");

@@ -1,49 +1,14 @@
-"""The upgrade from 2aa78ee, whose log holds SQL: kills at every step, members that are away, and files it refuses."""
+"""The upgrade from 2aa78ee, whose log holds SQL: members that are away, and files it refuses."""
 
 import os
 import pathlib
 import shutil
-import signal
 import sqlite3
 
 import pytest
 import requests
 
 from tests.harness.commands import quorate
-from tests.harness.paths import ROOT
-from tests.harness.preloading import library_of
-
-# Every nth step is tried; 1 tries all of them.
-STRIDE = int(os.environ.get("QUORATE_KILL_STRIDE", "4"))
-MAX_STEPS = 200
-UPGRADED = "is upgraded from Quorate 0.1"
-
-
-@pytest.fixture(scope="module")
-def die_at_call():
-    return library_of(ROOT / "tests/api/die_at_call.c")
-
-
-@pytest.mark.parametrize(("fixture", "name"), [
-    ("embedded_killed", "all"), ("embedded_restored", "all"), ("processes_killed", "n1"), ("processes_killed", "n2"),
-    ("processes_killed", "n3"), ("witness_killed", "n1"), ("witness_killed", "n2")])
-def test_a_node_may_be_killed_before_any_sync_or_rename(unpack, die_at_call, fixture, name):
-    for step in range(1, MAX_STEPS, STRIDE):
-        cluster = unpack(f"2aa78ee/{fixture}")
-        victim = cluster[name]
-        for process in cluster.processes.values():
-            fatal = {"LD_PRELOAD": str(die_at_call), "DIE_AT_CALL": str(step)}
-            process.start(variables=fatal if process is victim else None)
-        cluster.wait_until(lambda victim=victim: not victim.is_running or victim.is_ready())
-        was_upgraded = victim.log().count(UPGRADED) == (3 if name == "all" else 1)
-        victim.kill()
-        assert victim.wait_ended() == -signal.SIGKILL
-        cluster.start()
-        cluster.check_all()
-        if was_upgraded:
-            assert step > 1
-            return
-    pytest.fail("the upgrade never ended")
 
 
 def check_reads(cluster, server):
@@ -76,9 +41,9 @@ def test_a_node_that_lags_gets_the_sql_from_the_witness(unpack):
     cluster.check_all()
 
 
-def files_of(cluster):
+def files_of(cluster, below="."):
     """Without those that hold no data: locks, and the index that SQLite keeps of its write-ahead log."""
-    paths = [path for path in cluster.directory.rglob("*") if path.is_file()]
+    paths = [path for path in (cluster.directory / below).rglob("*") if path.is_file()]
     return {path: path.read_bytes() for path in paths if path.name not in ("lock", "data.db-shm")}
 
 
@@ -175,7 +140,7 @@ def test_recover_asks_for_the_upgrade_first(unpack):
     cluster = unpack("2aa78ee/embedded_killed")
     before = files_of(cluster)
     done = quorate("recover", "--data-dir", cluster.directory, "--keep", "n2", "--yes", status=1)
-    assert "was written by Quorate 0.1. Upgrade it first" in done.stderr
+    assert "`quorate serve` upgrades it" in done.stderr + done.stdout
     assert files_of(cluster) == before
 
 
