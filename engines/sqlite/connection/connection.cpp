@@ -50,8 +50,9 @@ void create_database(const std::filesystem::path& file) {
   const File created(file, O_RDWR | O_CREAT);
 }
 
+// SQLite would roll a journal that is left back into the next file of that name.
 void remove_database(const std::filesystem::path& file) {
-  for (const char* suffix : {"", "-wal", "-shm"}) {
+  for (const char* suffix : {"", "-wal", "-shm", "-journal"}) {
     std::error_code ignored;
     std::filesystem::remove(with_suffix(file, suffix), ignored);
   }

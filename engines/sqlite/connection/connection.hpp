@@ -76,7 +76,7 @@ class Connection {
 // the database does.
 void create_database(const std::filesystem::path& file);
 
-// Removes a database file with its -wal and -shm files.
+// Removes a database file with its -wal, -shm and -journal files.
 void remove_database(const std::filesystem::path& file);
 
 // Lets only their owner use a database file and its -wal and -shm files.
