@@ -8,7 +8,7 @@ set(SOURCES index.html console.css tables.css app.js api.js values.js ui.js over
             backup_report.js backup_diff.js backup_timeline.js
             application.js volume_state.js volume_restore.js volume_move.js volume_files.js
             alter_table.js column_change.js consequences.js dependents.js foreign_keys.js export.js
-            row_query.js row_picker.js selection.js saved_queries.js sizes.js sql_destructive.js sql_tokens.js
+            login_owner.js row_query.js row_picker.js selection.js saved_queries.js sizes.js sql_destructive.js sql_tokens.js
             sql_warning.js row_checks.js webhooks.js csv_format.js unsaved_work.js sql_texts.js
             session.js point_picker.js)
 list(TRANSFORM SOURCES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)

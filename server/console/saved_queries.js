@@ -1,38 +1,15 @@
 // Named SQL texts, which this browser keeps for each login and database.
 import { useEffect, useState } from "./preact_hooks.js";
-import { currentLogin, Problem } from "./api.js";
+import { Problem } from "./api.js";
 import { database } from "./chosen_database.js";
+import { loginOwner } from "./login_owner.js";
 import { FormDialog, html } from "./ui.js";
 
 /** @typedef {{name: string, sql: string}} Saved */
 
 const MAX_QUERIES = 200;
 
-/**
- * Returns whom a JWT is for, which stays the same when the token is renewed. Returns null for another token.
- * @param {string} authorization
- */
-function subjectOf(authorization) {
-  try {
-    const { iss, sub } = JSON.parse(atob(authorization.split(".")[1].replaceAll("-", "+").replaceAll("_", "/")));
-    return sub ? JSON.stringify([iss, sub]) : null;
-  } catch {
-    return null;
-  }
-}
-
-/**
- * FNV-1a, which also works on pages without HTTPS. Its 32 bits are too few to give a token away.
- * @param {string} text
- */
-const digestOf = (text) =>
-  [...text].reduce((digest, each) => Math.imul(digest ^ each.charCodeAt(0), 0x01000193) >>> 0, 0x811c9dc5);
-
-function storageKey() {
-  const login = currentLogin();
-  const owner = login && (login.user ?? `token:${subjectOf(login.authorization) ?? digestOf(login.authorization)}`);
-  return `quorate-saved-queries/${database}/${owner ?? ""}`;
-}
+const storageKey = () => `quorate-saved-queries/${database}/${loginOwner()}`;
 
 /** @type {() => Saved[]} */
 const readSaved = () => JSON.parse(localStorage.getItem(storageKey()) ?? "[]");

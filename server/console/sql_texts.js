@@ -1,6 +1,6 @@
 // The SQL texts that the browser keeps until the user logs out: the history, and what is in the editor.
-import { currentLogin } from "./api.js";
 import { database } from "./chosen_database.js";
+import { loginOwner } from "./login_owner.js";
 
 /** @typedef {{sql: string, isTyped: boolean}} Draft It is not typed if it comes from a list or the address. */
 
@@ -8,10 +8,13 @@ const MAX_HISTORY = 50;
 const HISTORY = "quorate-sql-history";
 const DRAFTS = "quorate-sql-draft/";
 
-/** @type {() => string[]} */
-export const readHistory = () => JSON.parse(localStorage.getItem(HISTORY) ?? "[]");
+// A tab may be closed without logging out.
+const historyKey = () => `${HISTORY}/${loginOwner()}`;
 
-export const clearHistory = () => localStorage.removeItem(HISTORY);
+/** @type {() => string[]} */
+export const readHistory = () => JSON.parse(localStorage.getItem(historyKey()) ?? "[]");
+
+export const clearHistory = () => localStorage.removeItem(historyKey());
 
 /**
  * Returns the new history.
@@ -20,7 +23,7 @@ export const clearHistory = () => localStorage.removeItem(HISTORY);
 export function remember(sql) {
   const history = [sql, ...readHistory().filter((former) => former !== sql)].slice(0, MAX_HISTORY);
   try {
-    localStorage.setItem(HISTORY, JSON.stringify(history));
+    localStorage.setItem(historyKey(), JSON.stringify(history));
   } catch {
     // It is full of long statements.
     clearHistory();
@@ -28,7 +31,7 @@ export function remember(sql) {
   return history;
 }
 
-const draftKey = () => `${DRAFTS}${database}/${currentLogin()?.user ?? ""}`;
+const draftKey = () => `${DRAFTS}${database}/${loginOwner()}`;
 
 /** @type {() => Draft | null} */
 export const readDraft = () => JSON.parse(sessionStorage.getItem(draftKey()) ?? "null");
@@ -49,6 +52,6 @@ export function keepDraft(draft) {
 }
 
 export function forgetSqlTexts() {
-  clearHistory();
+  for (const key of Object.keys(localStorage).filter((each) => each.startsWith(HISTORY))) localStorage.removeItem(key);
   for (const key of Object.keys(sessionStorage).filter((each) => each.startsWith(DRAFTS))) sessionStorage.removeItem(key);
 }

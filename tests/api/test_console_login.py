@@ -133,3 +133,22 @@ def test_each_token_has_its_own_saved_queries(guarded, open_page):  # noqa: F811
     assert saved_queries_of(other) == []
     log_out()
     assert saved_queries_of(own) == ["Mine"]
+
+
+def test_a_closed_tab_leaves_its_sql_history_to_no_other_login(guarded, open_page):  # noqa: F811
+    def open_editor_as(name):
+        page.fill("Token", guarded.post("/v1/tokens", {"user": name}).json()["token"])
+        page.press("Log in")
+        page.wait("find('Log out')")
+        page.evaluate("location.hash = '#/sql'")
+        page.type_sql(f"SELECT 'of {name}'")
+
+    assert guarded.put("/v1/users/other", {"role": "read"}).ok
+    page = open_page(guarded)
+    open_editor_as(ADMIN[0])
+    page.press("Run")
+    page.wait("document.querySelector('.history')")
+    page.evaluate("globalThis.isOld = true; sessionStorage.clear(); location.reload()")
+    page.wait("!globalThis.isOld && find('Log in')")
+    open_editor_as("other")
+    assert page.evaluate("document.querySelector('.history')?.textContent ?? null") is None
