@@ -488,7 +488,7 @@ paths:
         So do those of Python's `iterdump()` and DB Browser for SQLite, but their foreign keys must hold at the end, unless
         `PRAGMA foreign_keys=OFF;` is put before them.
 
-        A byte order mark and UTF-16 are detected. Name any other encoding than UTF-8 in the Content-Type, as in
+        A byte order mark is dropped. Name any other encoding than UTF-8 in the Content-Type, as in
         `application/sql; charset=windows-1252`.
 
         **Long scripts.** A script above the limit for bodies (16 MiB), or with more than 200,000 statements, is an upload
@@ -656,7 +656,7 @@ paths:
         **All or nothing.** With `rows_per_transaction=all` the whole upload is one transaction, within the limits for
         one (16 MiB, 1,000,000 rows), and the response to NDJSON with `sql` is that of POST /v1/transactions.
 
-        **Encodings.** A byte order mark and UTF-16 are detected. Name any other encoding than UTF-8 in the
+        **Encodings.** A byte order mark is dropped. Name any other encoding than UTF-8 in the
         Content-Type, as in `text/csv; charset=windows-1252`.
 
         **CSV.** With `Content-Type: text/csv`, the rows go into `table`, or are the parameters of `sql`, as text. The
@@ -2433,7 +2433,7 @@ paths:
             X-Request-Id:
               $ref: '#/components/headers/XRequestId'
             electric-handle:
-              description: Names the shape; send it as `handle`.
+              description: Names the shape, and changes with the offset. Send the latest as `handle`.
               schema:
                 type: string
             electric-offset:
@@ -7280,7 +7280,7 @@ components:
       properties:
         encoding:
           type: string
-          description: As detected, or as the Content-Type names it.
+          description: UTF-8, or what the Content-Type names.
         separator:
           type: string
           description: As for the parameter `separator`.
@@ -7926,7 +7926,7 @@ components:
         sql:
           type: string
           nullable: true
-          description: Of `definition`, the table's CREATE statement; null if it was dropped.
+          description: Of `definition`, the table's CREATE statement; null if it was dropped, or its history was switched off.
         rows:
           type: array
           items:
