@@ -6,7 +6,7 @@
 
 #include "engines/sqlite/import/snapshot_file.hpp"
 #include "server/cluster/cluster_files.hpp"
-#include "server/door/file_steps.hpp"
+#include "server/door/files/file_steps.hpp"
 #include "server/door/rows/cluster_meta.hpp"
 
 namespace quorate::door {

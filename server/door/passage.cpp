@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "core/wire/batch_codec.hpp"
-#include "server/door/file_steps.hpp"
+#include "server/door/files/file_steps.hpp"
 
 namespace quorate::door {
 namespace {

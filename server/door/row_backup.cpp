@@ -2,7 +2,7 @@
 
 #include "core/storage/file.hpp"
 #include "engines/sqlite/import/database_copy.hpp"
-#include "server/door/file_steps.hpp"
+#include "server/door/files/file_steps.hpp"
 #include "server/door/rows/row_replay.hpp"
 #include "server/door/stored_node.hpp"
 

@@ -9,7 +9,7 @@
 #include "engines/sqlite/import/snapshot_file.hpp"
 #include "engines/sqlite/pages/layout/own_row.hpp"
 #include "server/cluster/node_databases.hpp"
-#include "server/door/file_steps.hpp"
+#include "server/door/files/file_steps.hpp"
 
 namespace quorate::door {
 namespace {

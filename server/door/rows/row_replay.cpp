@@ -15,7 +15,7 @@
 #include "engines/sqlite/import/foreign_database.hpp"
 #include "engines/sqlite/import/snapshot_file.hpp"
 #include "engines/sqlite/schema/schema.hpp"
-#include "server/door/file_steps.hpp"
+#include "server/door/files/file_steps.hpp"
 #include "server/door/rows/row_copy.hpp"
 
 namespace quorate::door {

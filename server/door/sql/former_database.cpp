@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "engines/sqlite/base/sqlite_error.hpp"
-#include "server/door/file_steps.hpp"
+#include "server/door/files/file_steps.hpp"
 #include "server/door/sql/former_restore.hpp"
 #include "server/door/sql/sql_runner.hpp"
 

@@ -7,7 +7,7 @@
 #include "core/storage/log_rescue.hpp"
 #include "server/cluster/cluster_files.hpp"
 #include "server/cluster/file_access.hpp"
-#include "server/door/file_steps.hpp"
+#include "server/door/files/file_steps.hpp"
 #include "server/door/sql/sql_entries.hpp"
 
 namespace quorate::door {

@@ -1,4 +1,4 @@
-#include "server/door/file_steps.hpp"
+#include "server/door/files/file_steps.hpp"
 
 #include <sqlite3.h>
 
