@@ -6,7 +6,6 @@
 
 namespace quorate {
 
-// A node of release 0.4 may serve the query, and it sends the owner only among the notes.
 Query page_owner_query() {
   return to_query(HistoryQuery{.wants_notes = true});
 }

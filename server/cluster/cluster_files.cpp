@@ -156,9 +156,9 @@ bool has_other_copies(const NodeConfig& node, const Membership& membership) {
 }
 
 // Returns whether the node has other databases, which it can serve without `main`.
-bool has_further_files(const NodeConfig& node, const NodeFiles& files) {
+bool has_further_files(const NodeConfig& node) {
   const auto further = list_database_files(node);
-  return files.latest_membership().format >= ClusterFormat::catalog && further && !further->empty();
+  return further && !further->empty();
 }
 
 // Returns whether a log that does not open is damaged, rather than of another release, and whether
@@ -197,7 +197,7 @@ Result<void> open_database(const std::string& engine_name, const NodeConfig& nod
                            bool is_checked) {
   Result<void> opened = read_database(engine_name, node, files);
   if (!opened && opened.error().code == ErrorCode::corrupt &&
-      (has_other_copies(node, files.latest_membership()) || has_further_files(node, files))) {
+      (has_other_copies(node, files.latest_membership()) || has_further_files(node))) {
     if (auto done = set_database_aside(node, opened.error()); !done) return done;
     opened = read_database(engine_name, node, files);
   }

@@ -80,7 +80,7 @@ class DatabaseRecovery {
     membership.members = begun.members;
     membership.settings = next_.cluster().settings;
     next_.begin_cluster(membership);
-    if (membership.format >= ClusterFormat::catalog) shut_out_former_nodes();
+    shut_out_former_nodes();
     done = log.write({.hard_state = HardState{.term = end_.term, .voted_for = {}}});
     if (done) done = log.install(end_, next_.cluster().membership);
     if (done) done = write_catalog();

@@ -2,7 +2,7 @@
 // values.
 //
 // They are replicated with the accounts, which every process has, witnesses too. Each is encoded as
-// a token of a user that cannot exist, so release 0.3 stores it and nobody can log in with it.
+// a token of a user that cannot exist, so nobody can log in with it.
 #pragma once
 
 #include <cstdint>

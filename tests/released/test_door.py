@@ -10,6 +10,7 @@ import pytest
 from test_door_sql import files_of
 from test_stored_data import check_restored
 
+from tests.harness.commands import quorate
 from tests.harness.paths import ROOT
 from tests.harness.preloading import library_of
 
@@ -101,6 +102,19 @@ def test_a_node_without_its_files_gets_them_afterwards(unpack, fixture, lost):
             path.unlink()
     cluster.start()
     cluster.check_all()
+
+
+@pytest.mark.parametrize("release", ["de06dacc", "fde1d31b"])
+def test_the_last_copy_is_recovered_without_the_door(unpack, release):
+    cluster = unpack(f"{release}/embedded_stopped")
+    for name in ("n2", "n3"):
+        shutil.rmtree(cluster.directory / name)
+    quorate("recover", "--data-dir", cluster.directory, "--keep", "n1", "--yes")
+    assert stored_formats(cluster) == {5}
+    cluster.start()
+    cluster.wait_until(lambda: len(cluster.wait_settled()["nodes"]) == 3)
+    cluster.check_rows(cluster.manifest["rows"])
+    cluster.check_users()
 
 
 @pytest.mark.parametrize("name", ["n1", "n2"])

@@ -12,7 +12,7 @@
 //   CLUSTER/keeper                            who may add files (timeline_claim.hpp)
 //
 // Snapshots and digests are those of `main`. A snapshot's name ends in `-databases` if the cluster
-// has a catalog, and that of a log if it changes that. Release 0.3 ignores such files.
+// has a catalog, and that of a log if it changes that.
 //
 // TIME is in milliseconds since 1970. Nothing later is in the file. CLUSTER names a timeline, which
 // is one history of a cluster. The first has the cluster's id, and the others a timeline_name().
@@ -65,7 +65,7 @@ struct BackupManifest {
   Index log_after = 0;
   // False if it only stands for a snapshot of `main` from before there were other databases.
   bool is_stored = true;
-  // It lacks some snapshots, for which earlier manifests stand in. Release 0.4 ignores it.
+  // It lacks some snapshots, for which earlier manifests stand in.
   bool is_partial = false;
 };
 

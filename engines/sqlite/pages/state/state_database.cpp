@@ -39,11 +39,11 @@ CREATE TABLE checksums (
   sums BLOB NOT NULL            -- of 500 pages, 8 bytes each
 ))";
 
-// Created with the first grant, so that the file stays as release 0.3 knows it until then.
+// Created with the first grant.
 constexpr const char* kCreateGrants =
     "CREATE TABLE IF NOT EXISTS grants (key TEXT PRIMARY KEY, record BLOB NOT NULL) WITHOUT ROWID";
 
-// Created with the first repair. Release 0.4 ignores it, but would refuse a longer checkpoint.
+// Created with the first repair.
 constexpr const char* kCreateRepair = R"(
 CREATE TABLE IF NOT EXISTS repair (  -- there is one row
   pages_digest INTEGER NOT NULL      -- of pages that were trusted as they were found
