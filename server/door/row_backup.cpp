@@ -14,7 +14,8 @@ Result<bool> convert_row_snapshot(const std::filesystem::path& file, const Diges
   const auto convert = [&]() -> Result<void> {
     // Installing a snapshot checks it.
     const std::filesystem::path log = with_suffix(file, "-log");
-    if (auto moved = rename_durably(file, with_suffix(log, ".snapshot")); !moved) return moved;
+    if (auto moved = quorate::rename_durably(file, with_suffix(log, ".snapshot")); !moved)
+      return moved;
     const auto opened = RowReplay::open(file, log, {});
     if (!opened) return fail(opened);
     RowReplay& rows = **opened;

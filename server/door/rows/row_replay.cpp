@@ -132,7 +132,7 @@ void RowReplay::add_state(const std::filesystem::path& base, const ClusterMeta& 
 
 Result<void> RowReplay::install(const std::filesystem::path& prepared) {
   throw_if_failed(sync_file(prepared));
-  throw_if_failed(rename_durably(prepared, with_suffix(log_, ".snapshot")));
+  throw_if_failed(quorate::rename_durably(prepared, with_suffix(log_, ".snapshot")));
   copy_->empty_log();
   copy_.reset();
   return reopen();
@@ -157,7 +157,7 @@ Result<void> RowReplay::reopen() {
       std::filesystem::remove(with_suffix(target, suffix));
     remove_database(pages::state_file_of(database_));
     throw_if_failed(sync_directory(directory_of(target)));
-    throw_if_failed(rename_durably(next, target));
+    throw_if_failed(quorate::rename_durably(next, target));
     throw_if_failed(snapshots_->remove_completed());
   }
   if (!has_state(database_)) copy_ = std::make_unique<RowCopy>(database_);
