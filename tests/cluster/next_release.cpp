@@ -7,13 +7,6 @@
 #include "core/wire/wire_codec.hpp"
 #include "core/wire/wire_fields.hpp"
 
-namespace quorate {
-// The macro below also renames this call.
-static std::string encode_present(const Accounts& accounts) {
-  return encode(accounts);
-}
-}  // namespace quorate
-
 #define kWireVersions kPresentVersions
 #define encode encode_present
 #define decode_message decode_present

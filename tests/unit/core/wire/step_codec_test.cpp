@@ -13,7 +13,7 @@
 namespace quorate {
 namespace {
 
-constexpr std::uint8_t kFormatOfRelease10 = 22;
+constexpr std::uint8_t kStepFormatOfRelease10 = 22;
 constexpr Digest kStepProgress{.high = 5, .low = 6};
 
 // Returns a little-endian integer of this width.
@@ -42,7 +42,7 @@ std::string released_step(const std::string& statements) {
 std::string call_with_step(Transaction step) {
   step.id = "t";
   return encode({.from = "n1", .to = "n2", .body = Call{.body = WriteCall{.transaction = step}}},
-                kFormatOfRelease10);
+                kStepFormatOfRelease10);
 }
 
 Transaction step_in_call(const std::string& bytes) {
