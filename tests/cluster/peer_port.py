@@ -5,7 +5,7 @@ import struct
 
 from processes import PATIENCE_S
 
-PROTOCOL = "13-23"
+PROTOCOL = "22-23"
 EMPTY_CHECKSUM = 0x2D06800538D394C2  # XXH3-64 of nothing
 PING = struct.pack("<IQ", 0, EMPTY_CHECKSUM)
 

@@ -211,9 +211,9 @@ TEST_CASE("what is no introduction is refused with the status that says why") {
   CHECK(status("GET", "PUT") == 400);
   CHECK(status("/v1/peer", "/v1/cluster") == 404);
   CHECK(status("Upgrade: quorate-peer\r\n", "") == 400);
-  CHECK(status("Protocol: 13-23", "Protocol: 12-14") == 101);
+  CHECK(status("Protocol: 22-23", "Protocol: 13-22") == 101);
   for (const char* other : {"Protocol: 3", "Protocol: 24-24", "Protocol: 11-12", "Protocol: 13"})
-    CHECK(status("Protocol: 13-23", other) == 426);
+    CHECK(status("Protocol: 22-23", other) == 426);
   CHECK(status("Quorate-Node: n1", "Quorate-Node: n 1") == 400);
   CHECK(status("Quorate-Boot: 0", "Quorate-Boot: x") == 400);
   CHECK(status("Also: w1,", "Also: ,") == 400);

@@ -141,10 +141,10 @@ TEST_CASE("what is no peer gets an answer that a person can read") {
   CHECK(pair.answer_to(std::string(100, '\xFE')).starts_with("HTTP/1.1 400 "));
   std::string request = peer_request(hello_of("n3"), "a");
   CHECK(pair.answer_to(request + "x").contains("Nothing may be sent before"));
-  request.replace(request.find("Protocol: 13-23"), 15, "Protocol: 9");
+  request.replace(request.find("Protocol: 22-23"), 15, "Protocol: 9");
   const std::string answer = pair.answer_to(request);
   CHECK(answer.starts_with("HTTP/1.1 426 "));
-  CHECK(answer.contains("Quorate-Protocol: 13-23\r\n"));
+  CHECK(answer.contains("Quorate-Protocol: 22-23\r\n"));
   CHECK(answer.contains("\"code\":\"wrong_protocol\""));
   pair.check_undisturbed();
 }
