@@ -5,6 +5,12 @@ import pytest
 import processes
 
 
+def clusters_of(request):
+    if not hasattr(request.node, "clusters"):
+        request.node.clusters = []
+    return request.node.clusters
+
+
 @pytest.hookimpl(hookwrapper=True)
 def pytest_runtest_makereport(item, call):
     outcome = yield

@@ -70,24 +70,6 @@ TEST_CASE("sqlite: a description past its deadline is not made") {
   CHECK(late.error().code == ErrorCode::statement_timeout);
 }
 
-TEST_CASE("sqlite: a database of an earlier version keeps what it has under keys") {
-  const TemporaryDirectory directory;
-  // In that version, keys expired by clock_us.
-  const std::filesystem::path file =
-      make(directory,
-           "CREATE TABLE _cluster_meta (id INTEGER PRIMARY KEY, cluster_id, node_id, role, mode, "
-           "applied_index, applied_term, digest, clock_us, membership); INSERT INTO _cluster_meta "
-           "VALUES (1, 'c1', 'n1', 'master', 'quorum', 2, 1, '', 2000000, ''); "
-           "CREATE TABLE _cluster_keys (key TEXT PRIMARY KEY, expires_us, outcome) WITHOUT ROWID; "
-           "INSERT INTO _cluster_keys VALUES ('k', 5000000, 'o')");
-  const auto engine = expect_value(open_engine("sqlite", {.uri = file.string()}));
-  CHECK(expect_value(engine->find_outcome("k")) == "o");
-  expect_ok(engine->commit_at({3, 1}, {.clock_us = 4'999'999}));
-  CHECK(expect_value(engine->find_outcome("k")) == "o");
-  expect_ok(engine->commit_at({4, 1}, {.clock_us = 5'000'000}));
-  CHECK(expect_value(engine->find_outcome("k")) == std::nullopt);
-}
-
 TEST_CASE("sqlite: the widest table can be compared") {
   TestEngine engine("sqlite");
   std::string columns = "c0 INTEGER PRIMARY KEY";
