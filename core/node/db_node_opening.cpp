@@ -83,6 +83,9 @@ DbNode::DbNode(Options options, ReplicaOptions replica, OpenedReplica opened, La
       outbox_(
           std::make_shared<Outbox>(options_.transport, options_.observer, id(), node_.instance())) {
   cluster_.membership = catalog().cluster()->membership;
+  // A fetched catalog may tell of a promotion that the databases have not reached.
+  if (is_voter_in(cluster_.membership) && !is_voter_in(opened.meta.membership))
+    reads_.require(catalog().cluster()->main_index);
   publish();
   follow_cluster();
 }

@@ -31,6 +31,8 @@ add_executable(quorate-sim
 )
 target_link_libraries(quorate-sim PRIVATE quorate_core quorate_engines quorate_allocator CLI11::CLI11)
 add_test(NAME sim COMMAND quorate-sim --seeds 50)
+# A node fetches a catalog that has its promotion.
+add_test(NAME sim_promotion_in_catalog COMMAND quorate-sim --first 1582883484 --seeds 1)
 add_test(NAME sim_replay COMMAND quorate-sim --twice --seeds 5)
 add_test(NAME sim_names_failed_seeds COMMAND quorate-sim --rule persist_before_reply --seeds 2)
 set_tests_properties(sim_names_failed_seeds PROPERTIES PASS_REGULAR_EXPRESSION "FAILED seed 0: [^\n]+\n.*replay")
