@@ -23,7 +23,7 @@ def test_an_admin_of_main_is_none_of_the_cluster(tmp_path: pathlib.Path) -> None
         assert [access(server, name, ann) for name in ("main", "shop")] == ["admin", "unknown"]
         assert listed(server, ann) == ["main"]
         bob = tenant(server, "bob", shop="write", blog="read")
-        for method, path, body in (("DELETE", "/v1/databases/shop", None), ("PUT", "/v1/cluster/mode", {"mode": "quorum"}),
+        for method, path, body in (("DELETE", "/v1/databases/shop", None), ("PUT", "/v1/cluster/mode", {}),
                                    ("PUT", "/v1/users/ann", {"role": "admin"}), ("POST", "/v1/tokens", {"user": "bob"}),
                                    ("PUT", "/v1/users/bob/password", {"password": "a long password"})):
             assert_problem(send(server, method, path, ann, json=body), 403, "not_permitted")
