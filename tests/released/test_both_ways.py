@@ -10,18 +10,23 @@ from test_door_sql import files_of
 
 from tests.harness.paths import BINARY
 
-pytestmark = pytest.mark.parametrize("fixture", ["history_from_0_4_stopped", "joined_from_0_4_killed"])
+pytestmark = pytest.mark.parametrize("fixture", ["de06dacc/processes_stopped", "9742d606/joined_from_0_4_killed"])
+
+
+def stop(node):
+    node.begin_to_terminate()
+    assert node.wait_ended() == 0, node.log_tail()
 
 
 @pytest.fixture
 def refused(fixture, tmp_path):
     """The cluster runs 1.0, but for n3, which this release has just refused."""
     last_release = pathlib.Path(os.environ["QUORATE_LAST_RELEASE"])
-    cluster = Stored(f"9742d606/{fixture}", tmp_path / "data", last_release)
+    cluster = Stored(fixture, tmp_path / "data", last_release)
     try:
         cluster.start()
         node = cluster["n3"]
-        assert node.terminate() == 0
+        stop(node)
         before = files_of(node, "n3")
         node.command[0] = str(BINARY)
         node.start()
@@ -45,11 +50,11 @@ def check_upgraded(cluster):
 def test_the_cluster_is_upgraded_with_1_0_and_then_node_by_node(refused):
     refused.start()
     refused.wait_settled()
-    refused.run("cluster", "upgrade")
+    refused.first().call("POST", "/v1/cluster/upgrade", json={})
     write_more(refused, refused.first())
     for node in refused.servers():
         refused.wait_settled()
-        assert node.terminate() == 0
+        stop(node)
         node.command[0] = str(BINARY)
         refused.start()
     check_upgraded(refused)

@@ -38,7 +38,7 @@ def stored_formats(cluster):
     def format_of(file):
         with contextlib.closing(sqlite3.connect(file)) as database:
             return database.execute("SELECT format FROM _cluster_meta").fetchone()[0]
-    return {format_of(file) for file in cluster.directory.glob("n*/data.db")}
+    return {format_of(file) for file in cluster.directory.rglob("data.db")}
 
 
 @pytest.mark.parametrize(("fixture", "name"), [
