@@ -107,7 +107,7 @@ def test_a_node_that_wants_another_cluster_id_does_not_begin_with_the_others(mak
         cluster.start_node(cluster[name], "--cluster-id", "shop")
     cluster.wait_ready(cluster["n1"], cluster["n3"])
     cluster["n3"].must_write("CREATE TABLE t (a)")
-    cluster["n2"].wait_log("node n2 cannot bootstrap", "cluster shop", "another")
+    cluster["n2"].wait_log("node n2 cannot join", "cluster shop", "another")
     assert not cluster["n2"].is_ready()
     assert cluster["n2"].terminate() == 0
     cluster.start_node(cluster["n2"], "--cluster-id", "shop")
