@@ -170,7 +170,7 @@ def test_a_machine_joins_existing_data(make_server, tmp_path):
             second.terminate()
 
 
-def test_a_mistake_is_reversed_from_the_backup(make_server, tmp_path):
+def test_a_file_from_the_backup_is_restored(make_server, tmp_path):
     server = make_server(*EVERY)
     reader = Reader(server, tmp_path)
     reader.values |= {"/mnt/backups": tmp_path / "backups", "export shop": "export main",
@@ -181,10 +181,8 @@ def test_a_mistake_is_reversed_from_the_backup(make_server, tmp_path):
     before = reader.sql(CONTENTS)
     index = server.must_write("DELETE FROM orders")["index"]
     wait_for_backup(server)
-    reader.values |= {"undo 4711": f"undo {index}", "2026-05-01T12:30:00Z": index - 1}
+    reader.values |= {"2026-05-01T12:30:00Z": index - 1}
 
-    assert f"index {index}  orders: 2 deleted" in reader.follow("docs/guides/undo.md", "From a backup")
-    assert reader.sql(CONTENTS) == before
     for source, file in (("Point-in-time recovery", "past.db"), ("Back up to a file", "present.db")):
         reader.values["shop.db"] = file
         reader.follow(BACKUPS, source)
@@ -222,7 +220,7 @@ def test_an_application_gets_its_lost_rows_back(heading, host, file, mistake, ma
 
 def test_a_mistake_is_reversed_from_the_history(make_server, tmp_path):
     reader = Reader(make_server(), tmp_path)
-    switch_on, undo = scripts("docs/guides/undo.md", "From the history")
+    switch_on, undo = scripts("docs/guides/undo.md", "Undo")
     reader.run(switch_on)
     reader.sql(SHOP)
     before = reader.sql(CONTENTS)
