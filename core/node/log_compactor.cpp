@@ -116,8 +116,9 @@ void LogCompactor::compact_if_due(Drops drops) {
     // Only its own full disk is a reason for a witness to drop what another node lacks.
     const Drops its_own =
         cluster_.is_short_of_space(member.id) ? drops : std::min(drops, Drops::applied);
+    const Index of_witness = keeps_all ? first_needed(its_own) : lanes_.durable();
     if (member.id != node_.id())
-      node_.send(member.id, CompactBelow{.index = keeps_all ? first_needed(its_own) : floor});
+      node_.send(member.id, CompactBelow{.index = member.witness ? of_witness : floor});
   }
   driver_.compact(floor);
 }

@@ -27,7 +27,7 @@ inline constexpr auto kControlSeeds = std::to_array<std::pair<Rule, std::uint64_
     {Rule::campaign_until_removed, 80},
     {Rule::transfer_when_caught_up, 16},
     {Rule::witness_hands_over, 3},
-    {Rule::witness_keeps_what_is_missing, 1044},
+    {Rule::witness_keeps_what_is_missing, 73},
     {Rule::stalled_leader_hands_over, 3},
     {Rule::verify_snapshots, 8},
     {Rule::reads_wait_for_own_term, 8},
