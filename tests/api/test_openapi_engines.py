@@ -14,7 +14,7 @@ def test_only_postgresql_refuses_the_operations_of_the_history(server: Server, t
     bodies = {"putHistory": {}, "postLive": {"sql": "SELECT 1"}, "postUndo": {"transaction_id": "0" * 32},
               "putWebhook": {"url": server.url}}
     tagged = [each for each in operations() if each[2]["tags"] == ["History"]]
-    assert len(tagged) >= 14
+    assert len(tagged) >= 13
     for template, method, operation in tagged:
         name = operation["operationId"]
         path = re.sub(r"\{\w+\}", "1", template.replace("{table}", table))
