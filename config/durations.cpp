@@ -5,7 +5,7 @@
 #include <string>
 #include <utility>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 
 namespace quorate {
 namespace {

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "base/util/live.hpp"
 #include "core/runtime/usable_cores.hpp"
-#include "core/util/live.hpp"
 
 namespace quorate {
 

@@ -6,9 +6,9 @@
 #include <optional>
 #include <ranges>
 
+#include "base/util/ascii.hpp"
+#include "base/util/percent_encoding.hpp"
 #include "config/setting_values.hpp"
-#include "core/util/ascii.hpp"
-#include "core/util/percent_encoding.hpp"
 
 namespace quorate {
 namespace {

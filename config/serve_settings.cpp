@@ -2,6 +2,7 @@
 #include <array>
 #include <ranges>
 
+#include "base/util/ascii.hpp"
 #include "config/access_settings.hpp"
 #include "config/backup_settings.hpp"
 #include "config/core_settings.hpp"
@@ -12,7 +13,6 @@
 #include "core/cluster/membership.hpp"
 #include "core/data/transaction_limit.hpp"
 #include "core/storage/replicated_engine.hpp"
-#include "core/util/ascii.hpp"
 
 namespace quorate {
 

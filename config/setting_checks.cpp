@@ -8,10 +8,10 @@
 #include <set>
 #include <utility>
 
+#include "base/util/ascii.hpp"
 #include "config/otel_variables.hpp"
 #include "config/setting_values.hpp"
 #include "core/data/transaction_limit.hpp"
-#include "core/util/ascii.hpp"
 
 namespace quorate {
 namespace {

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <sstream>
 
-#include "core/text/text_file.hpp"
+#include "base/text/text_file.hpp"
 
 namespace quorate {
 namespace {

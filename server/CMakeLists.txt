@@ -42,7 +42,7 @@ compile_together(quorate_server
   HOT "http|json|rows"
   WARM "backup|diff|history|http/session_web_socket|libsql|scripts|telemetry"
   COLD "api/(admin|pages)|backup/stores|cluster|door|health|history/(undo|webhooks)|joining|settings")
-precompile_headers(quorate_server <boost/asio/co_spawn.hpp> <boost/asio/steady_timer.hpp> <common/json/json_tree.hpp>
+precompile_headers(quorate_server <boost/asio/co_spawn.hpp> <boost/asio/steady_timer.hpp> <base/json/json_tree.hpp>
                    <core/node/node.hpp> <server/api/handler_tools.hpp> <spdlog/spdlog.h>)
 
 # The composition root: the only library that knows both the server and the clients.
@@ -50,9 +50,9 @@ file(GLOB SOURCES CONFIGURE_DEPENDS cli/*.cpp)
 add_library(quorate_cli STATIC ${SOURCES})
 target_link_libraries(quorate_cli PUBLIC quorate_server quorate_clients PRIVATE CLI11::CLI11 SQLiteCpp SQLite::SQLite3)
 compile_together(quorate_cli COLD ".*")
-precompile_headers(quorate_cli <CLI/CLI.hpp> <common/json/json_tree.hpp> <server/app/api.hpp> <spdlog/spdlog.h>)
+precompile_headers(quorate_cli <CLI/CLI.hpp> <base/json/json_tree.hpp> <server/app/api.hpp> <spdlog/spdlog.h>)
 
 add_executable(quorate main.cpp)
 target_link_libraries(quorate PRIVATE quorate_cli quorate_allocator)
-link_hot_first(quorate quorate_core quorate_engines quorate_common quorate_server quorate_clients)
+link_hot_first(quorate quorate_base quorate_core quorate_engines quorate_common quorate_server quorate_clients)
 set_target_properties(quorate PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})

@@ -2,11 +2,11 @@
 #include <iostream>
 #include <string_view>
 
+#include "base/process/escaped_output.hpp"
+#include "base/process/logging.hpp"
 #include "clients/child/command_keeper.hpp"
 #include "clients/volume/compose/container_fence.hpp"
 #include "clients/volume/kernel/file_helper.hpp"
-#include "common/process/escaped_output.hpp"
-#include "common/process/logging.hpp"
 #include "engines/registry.hpp"
 #include "server/cli/cli.hpp"
 

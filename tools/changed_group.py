@@ -19,7 +19,7 @@ ROOMS = {
                "engines/sqlite/format/", "server/volumes/"),
     "mount": ("clients/mount/", "core/pages/", "server/mounts/"),
     "cluster": ("core/", "engines/sqlite/pages/", "server/cluster/", "server/joining/", "server/peer/"),
-    "api": ("clients/", "common/", "config/", "docs/", "engines/", "server/"),
+    "api": ("base/", "clients/", "common/", "config/", "docs/", "engines/", "server/"),
     "openapi": ("openapi.yaml",),
     "sdk": ("clients/python/", "clients/typescript/"),
     "packages": ("deploy/", ".github/"),

@@ -12,12 +12,13 @@ from tools.new_files import git
 
 # Each top directory of the product, with those that it may include. Tests may include anything.
 LAYERS = {
-    "core": {"core"},
-    "engines": {"core", "engines"},
-    "config": {"core", "config"},
-    "common": {"core", "engines", "common"},
-    "clients": {"core", "engines", "config", "common", "clients"},
-    "server": {"core", "engines", "config", "common", "server"},
+    "base": {"base"},
+    "core": {"base", "core"},
+    "engines": {"base", "core", "engines"},
+    "config": {"base", "core", "config"},
+    "common": {"base", "core", "engines", "common"},
+    "clients": {"base", "core", "engines", "config", "common", "clients"},
+    "server": {"base", "core", "engines", "config", "common", "server"},
 }
 # The one program has the commands of the server and of the clients.
 COMPOSITION_ROOT = ("server/main.cpp", "server/cli/")
@@ -28,6 +29,8 @@ PAGE_ROOMS = tuple(f"engines/sqlite/pages/{room}/" for room in (
     "draft", "copy", "state", "history", "checks", "files", "layout"))
 # Rooms, each with those that it must not include. Here, a directory stands for its subdirectories too.
 CLOSED_ROOMS = {
+    # These talk to the outside, which the simulator cannot replace.
+    **dict.fromkeys(("core/", "engines/"), ("base/http/", "base/process/", "base/secrets/")),
     "server/api/": ("server/history/",),
     "server/rows/": ("server/history/",),
     "server/health/": ("server/api/", "server/history/"),
@@ -38,7 +41,7 @@ CLOSED_ROOMS = {
     **{room: rooms[:position] for rooms in (VOLUME_ROOMS, PAGE_ROOMS) for position, room in enumerate(rooms)},
 }
 # Rooms, each with all that it may include.
-BASE_ROOMS = {"engines/sqlite/format/": ("engines/sqlite/format/", "core/util/")}
+BASE_ROOMS = {"engines/sqlite/format/": ("engines/sqlite/format/", "base/util/")}
 INCLUDE = re.compile(r'^[ \t]*#[ \t]*include[ \t]*[<"]([^">\n]+)[">]', re.MULTILINE)
 
 

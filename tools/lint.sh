@@ -23,7 +23,7 @@ check_file_names() {
 check_locks() {
   local unchecked='std::(\w*mutex|lock_guard|(unique|scoped|shared)_lock|condition_variable)|pthread_(mutex|rwlock)_t'
   grep -rnE "$unchecked|no_thread_safety_analysis" clients/child clients/fuse clients/volume || return 0
-  echo "These directories use only the locks of core/util/checked_mutex.hpp"
+  echo "These directories use only the locks of base/util/checked_mutex.hpp"
   return 1
 }
 
@@ -49,7 +49,7 @@ command_lint() {
 command_tidy() {
   install_packages "${BUILD_PACKAGES[@]}" "${LINT_PACKAGES[@]}"
   build editor build.ninja  # only configures, with a command for each source
-  (($#)) || set -- "^$PWD/(core|engines|config|common|clients|server|tests)/.*"
+  (($#)) || set -- "^$PWD/(base|core|engines|config|common|clients|server|tests)/.*"
   run-clang-tidy-22 -quiet -p build/editor "$@" >"$(log_file tidy)" 2>&1 ||
     { grep -E -A 4 '(warning|error):' "$(log_file tidy)"; return 1; }
   echo "tidy: clean"

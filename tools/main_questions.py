@@ -8,6 +8,7 @@ import re
 import sys
 from pathlib import Path
 
+from tools.includes import LAYERS
 from tools.new_files import git
 
 MAX_LINES = 25
@@ -24,7 +25,7 @@ def lines_that_ask(text: str, layer: str = "core") -> list[int]:
 
 
 def main() -> int:
-    patterns = [f"{layer}/*.[ch]pp" for layer in ("core", "engines", "config", "common", "clients", "server")]
+    patterns = [f"{layer}/*.[ch]pp" for layer in LAYERS]
     files = map(Path, sorted(git("ls-files", "-z", "--cached", "--others", "--exclude-standard", *patterns)))
     places = [f"{file}:{line}" for file in files if file.is_file() and "door" not in file.parts
               for line in lines_that_ask(file.read_text(encoding="utf-8"), file.parts[0])]

@@ -10,11 +10,11 @@
 #include <csignal>
 #include <cstring>
 
+#include "base/files/file.hpp"
+#include "base/files/owned_descriptor.hpp"
+#include "base/util/checked_mutex.hpp"
+#include "base/util/waiting.hpp"
 #include "clients/child/exec_arguments.hpp"
-#include "common/process/owned_descriptor.hpp"
-#include "core/storage/file.hpp"
-#include "core/util/checked_mutex.hpp"
-#include "core/util/waiting.hpp"
 
 namespace quorate::child {
 namespace {

@@ -14,12 +14,12 @@
 #include <optional>
 #include <utility>
 
+#include "base/files/file.hpp"
 #include "clients/child/exec_arguments.hpp"
 #include "clients/child/keeper_messages.hpp"
 #include "clients/child/lease_clock.hpp"
 #include "clients/child/process_freezer.hpp"
 #include "clients/child/process_tree.hpp"
-#include "core/storage/file.hpp"
 
 namespace quorate::child {
 namespace {

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "common/process/service_manager.hpp"
+#include "base/process/service_manager.hpp"
 
 namespace quorate::child {
 

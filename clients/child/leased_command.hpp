@@ -15,9 +15,9 @@
 #include <string>
 #include <vector>
 
+#include "base/util/error.hpp"
 #include "clients/child/signal_relay.hpp"
 #include "clients/child/stop_policy.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate::child {
 

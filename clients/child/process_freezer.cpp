@@ -7,8 +7,8 @@
 #include <csignal>
 #include <ranges>
 
+#include "base/util/waiting.hpp"
 #include "clients/child/process_tree.hpp"
-#include "core/util/waiting.hpp"
 
 namespace quorate::child {
 namespace {

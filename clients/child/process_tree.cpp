@@ -10,7 +10,7 @@
 #include <map>
 #include <string>
 
-#include "core/util/whole_number.hpp"
+#include "base/util/whole_number.hpp"
 
 namespace quorate::child {
 namespace {

@@ -7,8 +7,8 @@
 #include <span>
 #include <utility>
 
+#include "base/util/waiting.hpp"
 #include "clients/child/keeper_messages.hpp"
-#include "core/util/waiting.hpp"
 
 namespace quorate::child {
 namespace {

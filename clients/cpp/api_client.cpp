@@ -10,11 +10,11 @@
 #include <ranges>
 #include <utility>
 
+#include "base/util/digest.hpp"
+#include "base/util/error_reason.hpp"
+#include "base/util/random_number.hpp"
 #include "clients/cpp/database_choice.hpp"
 #include "clients/cpp/problem_particulars.hpp"
-#include "core/util/digest.hpp"
-#include "core/util/error_reason.hpp"
-#include "core/util/random_number.hpp"
 
 namespace quorate {
 namespace {

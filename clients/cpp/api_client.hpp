@@ -7,11 +7,11 @@
 #include <string>
 #include <vector>
 
+#include "base/json/json_tree.hpp"
+#include "base/util/error.hpp"
+#include "base/util/percent_encoding.hpp"
 #include "clients/cpp/cluster_client.hpp"
 #include "clients/cpp/result_lines.hpp"
-#include "common/json/json_tree.hpp"
-#include "core/util/error.hpp"
-#include "core/util/percent_encoding.hpp"
 
 namespace quorate {
 

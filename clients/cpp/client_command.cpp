@@ -6,12 +6,12 @@
 #include <cstdlib>
 #include <iostream>
 
+#include "base/json/base64.hpp"
+#include "base/text/line_ends.hpp"
+#include "base/text/text_decoder.hpp"
 #include "clients/cpp/database_choice.hpp"
 #include "clients/cpp/login_of_root.hpp"
 #include "clients/cpp/variable_text.hpp"
-#include "common/json/base64.hpp"
-#include "core/text/line_ends.hpp"
-#include "core/text/text_decoder.hpp"
 
 namespace quorate {
 namespace {

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <array>
 
+#include "base/util/error_reason.hpp"
 #include "clients/cpp/host_addresses.hpp"
 #include "clients/cpp/problem_particulars.hpp"
 #include "clients/cpp/silence_watch.hpp"
-#include "core/util/error_reason.hpp"
 
 namespace quorate {
 namespace {

@@ -6,9 +6,9 @@
 
 #include <list>
 
+#include "base/http/watched_fetch.hpp"
+#include "base/util/waiting.hpp"
 #include "clients/cpp/member_book.hpp"
-#include "common/http/watched_fetch.hpp"
-#include "core/util/waiting.hpp"
 
 namespace quorate {
 

@@ -4,9 +4,9 @@
 #include <string>
 #include <string_view>
 
+#include "base/util/error.hpp"
 #include "clients/cpp/api_client.hpp"
 #include "clients/cpp/cluster_client.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

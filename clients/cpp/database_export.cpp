@@ -6,9 +6,9 @@
 #include <string>
 #include <string_view>
 
+#include "base/files/file.hpp"
 #include "clients/cpp/problem_particulars.hpp"
 #include "clients/cpp/whole_write.hpp"
-#include "core/storage/file.hpp"
 
 namespace quorate {
 namespace {

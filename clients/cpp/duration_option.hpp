@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <string>
 
+#include "base/util/ascii.hpp"
 #include "config/durations.hpp"
-#include "core/util/ascii.hpp"
 
 namespace quorate {
 

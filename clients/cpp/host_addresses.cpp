@@ -7,7 +7,7 @@
 #include <map>
 #include <memory>
 
-#include "core/util/waiting.hpp"
+#include "base/util/waiting.hpp"
 
 namespace quorate {
 namespace {

@@ -4,8 +4,8 @@
 #include <string>
 #include <system_error>
 
-#include "core/storage/file.hpp"
-#include "core/storage/links.hpp"
+#include "base/files/file.hpp"
+#include "base/files/links.hpp"
 #include "engines/sqlite/import/application_mark.hpp"
 #include "engines/sqlite/import/file_checks.hpp"
 #include "engines/sqlite/import/foreign_database.hpp"

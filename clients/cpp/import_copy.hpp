@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <utility>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 
 namespace quorate {
 

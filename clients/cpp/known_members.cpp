@@ -2,11 +2,11 @@
 
 #include <sys/stat.h>
 
+#include "base/files/file.hpp"
+#include "base/files/small_files.hpp"
+#include "base/json/json_tree.hpp"
+#include "base/util/digest.hpp"
 #include "clients/cpp/user_cache.hpp"
-#include "common/json/json_tree.hpp"
-#include "common/secrets/small_files.hpp"
-#include "core/storage/file.hpp"
-#include "core/util/digest.hpp"
 
 namespace quorate {
 namespace {

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "common/http/http_fetch.hpp"
+#include "base/http/http_fetch.hpp"
 
 namespace quorate {
 

@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <iostream>
 
-#include "common/secrets/root_login.hpp"
+#include "base/secrets/root_login.hpp"
 
 namespace quorate {
 

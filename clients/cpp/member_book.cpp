@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <boost/url/parse.hpp>
 
-#include "core/util/unix_time.hpp"
+#include "base/util/unix_time.hpp"
 
 namespace quorate {
 namespace {

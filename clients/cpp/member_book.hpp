@@ -7,8 +7,8 @@
 #include <mutex>
 #include <utility>
 
+#include "base/json/json_tree.hpp"
 #include "clients/cpp/known_members.hpp"
-#include "common/json/json_tree.hpp"
 
 namespace quorate {
 

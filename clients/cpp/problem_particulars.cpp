@@ -1,6 +1,6 @@
 #include "clients/cpp/problem_particulars.hpp"
 
-#include "core/util/error_reason.hpp"
+#include "base/util/error_reason.hpp"
 
 namespace quorate {
 

@@ -1,8 +1,8 @@
 // Reads the fields of a problem response that let a command tell errors apart.
 #pragma once
 
-#include "common/json/json_tree.hpp"
-#include "core/util/error.hpp"
+#include "base/json/json_tree.hpp"
+#include "base/util/error.hpp"
 
 namespace quorate {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "common/json/json_tree.hpp"
+#include "base/json/json_tree.hpp"
 
 namespace quorate {
 

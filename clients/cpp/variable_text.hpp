@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/text/line_ends.hpp"
+#include "base/text/line_ends.hpp"
 
 namespace quorate {
 

@@ -4,7 +4,7 @@
 #include <cerrno>
 #include <string_view>
 
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
 
 namespace quorate {
 

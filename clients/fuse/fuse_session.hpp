@@ -10,7 +10,7 @@
 #include <filesystem>
 #include <string>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 
 // NOLINTBEGIN(readability-identifier-naming): libfuse has named them.
 struct fuse_lowlevel_ops;

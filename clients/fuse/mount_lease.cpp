@@ -7,11 +7,11 @@
 #include <array>
 #include <utility>
 
+#include "base/text/utf8.hpp"
+#include "base/util/random_number.hpp"
 #include "clients/child/lease_clock.hpp"
 #include "common/json/application_json.hpp"
 #include "core/cluster/database_info.hpp"
-#include "core/text/utf8.hpp"
-#include "core/util/random_number.hpp"
 
 namespace quorate::fuse {
 namespace {

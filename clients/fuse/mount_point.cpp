@@ -12,8 +12,8 @@
 #include <sstream>
 #include <system_error>
 
+#include "base/files/file.hpp"
 #include "clients/fuse/kernel_mounts.hpp"
-#include "core/storage/file.hpp"
 
 namespace quorate::fuse {
 namespace {

@@ -9,7 +9,7 @@
 #include <string>
 #include <system_error>
 
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
 
 namespace quorate::mount {
 

@@ -11,8 +11,8 @@
 #include <string>
 #include <string_view>
 
-#include "core/storage/disk.hpp"
-#include "core/storage/file.hpp"
+#include "base/files/disk.hpp"
+#include "base/files/file.hpp"
 
 namespace quorate::mount {
 

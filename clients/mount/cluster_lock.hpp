@@ -8,9 +8,9 @@
 #include <cstdint>
 #include <optional>
 
+#include "base/util/random_number.hpp"
 #include "clients/fuse/patience.hpp"
 #include "core/pages/mount_rules.hpp"
-#include "core/util/random_number.hpp"
 
 namespace quorate::mount {
 

@@ -2,8 +2,8 @@
 
 #include <thread>
 
+#include "base/util/error_reason.hpp"
 #include "core/pages/mount_rules.hpp"
-#include "core/util/error_reason.hpp"
 
 namespace quorate::mount {
 namespace {

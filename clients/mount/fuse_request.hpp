@@ -6,9 +6,9 @@
 #include <cerrno>
 #include <memory>
 
+#include "base/util/error_reason.hpp"
 #include "clients/fuse/libfuse.hpp"
 #include "clients/mount/fuse_files.hpp"
-#include "core/util/error_reason.hpp"
 
 namespace quorate::mount {
 

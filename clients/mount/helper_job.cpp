@@ -6,8 +6,8 @@
 #include <optional>
 #include <string_view>
 
+#include "base/data/bytes.hpp"
 #include "clients/mount/cache_file.hpp"
-#include "core/data/bytes.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/pages/files/page_file.hpp"
 

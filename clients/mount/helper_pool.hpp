@@ -11,8 +11,8 @@
 #include <set>
 #include <vector>
 
+#include "base/util/error.hpp"
 #include "clients/mount/helper_job.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate::mount {
 

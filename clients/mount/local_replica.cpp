@@ -5,8 +5,8 @@
 #include <ranges>
 #include <span>
 
+#include "base/util/error_reason.hpp"
 #include "core/pages/mount_rules.hpp"
-#include "core/util/error_reason.hpp"
 
 namespace quorate::mount {
 namespace {

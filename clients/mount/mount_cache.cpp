@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <system_error>
 
+#include "base/files/disk.hpp"
+#include "base/util/digest.hpp"
 #include "clients/cpp/user_cache.hpp"
 #include "core/cluster/database_info.hpp"
-#include "core/storage/disk.hpp"
-#include "core/util/digest.hpp"
 
 namespace quorate::mount {
 namespace {

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <memory>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 
 namespace quorate::mount {
 

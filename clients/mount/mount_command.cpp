@@ -6,13 +6,13 @@
 #include <memory>
 #include <utility>
 
+#include "base/process/logging.hpp"
+#include "base/util/whole_number.hpp"
 #include "clients/cpp/client_command.hpp"
 #include "clients/cpp/database_choice.hpp"
 #include "clients/cpp/duration_option.hpp"
 #include "clients/mount/mount_process.hpp"
-#include "common/process/logging.hpp"
 #include "core/cluster/database_info.hpp"
-#include "core/util/whole_number.hpp"
 
 namespace quorate {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <ranges>
 
+#include "base/util/error_reason.hpp"
 #include "core/cluster/database_info.hpp"
-#include "core/util/error_reason.hpp"
 
 namespace quorate::mount {
 

@@ -4,8 +4,8 @@
 
 #include <utility>
 
-#include "core/util/error_reason.hpp"
-#include "core/util/waiting.hpp"
+#include "base/util/error_reason.hpp"
+#include "base/util/waiting.hpp"
 
 namespace quorate::mount {
 

@@ -8,13 +8,13 @@
 #include <thread>
 #include <utility>
 
+#include "base/process/logging.hpp"
+#include "base/process/service_manager.hpp"
+#include "base/util/error_reason.hpp"
 #include "clients/child/leased_command.hpp"
 #include "clients/cpp/client_command.hpp"
 #include "clients/mount/fuse_mount.hpp"
 #include "clients/mount/mount_cache.hpp"
-#include "common/process/logging.hpp"
-#include "common/process/service_manager.hpp"
-#include "core/util/error_reason.hpp"
 
 namespace quorate::mount {
 namespace {

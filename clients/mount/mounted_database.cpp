@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/util/error_reason.hpp"
 #include "clients/mount/wal_gate.hpp"
 #include "core/pages/mount_rules.hpp"
-#include "core/util/error_reason.hpp"
 
 namespace quorate::mount {
 namespace {

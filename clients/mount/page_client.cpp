@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/util/backoff.hpp"
+#include "base/util/error_reason.hpp"
 #include "clients/cpp/api_client.hpp"
 #include "core/cluster/database_info.hpp"
-#include "core/util/backoff.hpp"
-#include "core/util/error_reason.hpp"
 
 namespace quorate::mount {
 namespace {

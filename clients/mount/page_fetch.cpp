@@ -4,7 +4,7 @@
 #include <limits>
 #include <utility>
 
-#include "core/util/error_reason.hpp"
+#include "base/util/error_reason.hpp"
 
 namespace quorate::mount {
 namespace {

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 #include "engines/sqlite/format/wal_format.hpp"
 #include "engines/sqlite/format/wal_layout.hpp"
 #include "engines/sqlite/pages/layout/page_layout.hpp"

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/util/error_reason.hpp"
 #include "core/pages/mount_rules.hpp"
-#include "core/util/error_reason.hpp"
 
 namespace quorate::mount {
 namespace {

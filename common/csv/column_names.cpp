@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <unordered_set>
 
-#include "core/text/utf8.hpp"
-#include "core/util/ascii.hpp"
+#include "base/text/utf8.hpp"
+#include "base/util/ascii.hpp"
 
 namespace quorate {
 namespace {

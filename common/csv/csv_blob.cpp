@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
-#include "common/json/base64.hpp"
-#include "core/util/ascii.hpp"
-#include "core/util/hex.hpp"
-#include "core/util/quoting.hpp"
+#include "base/json/base64.hpp"
+#include "base/util/ascii.hpp"
+#include "base/util/hex.hpp"
+#include "base/util/quoting.hpp"
 
 namespace quorate {
 namespace {

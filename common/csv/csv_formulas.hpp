@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <string_view>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 
 namespace quorate {
 

@@ -5,13 +5,13 @@
 #include <ranges>
 #include <set>
 
+#include "base/text/line_ends.hpp"
+#include "base/util/ascii.hpp"
+#include "base/util/quoting.hpp"
 #include "common/csv/column_names.hpp"
 #include "common/csv/csv_formulas.hpp"
 #include "common/csv/csv_header.hpp"
 #include "common/values/primary_key.hpp"
-#include "core/text/line_ends.hpp"
-#include "core/util/ascii.hpp"
-#include "core/util/quoting.hpp"
 
 namespace quorate {
 namespace {

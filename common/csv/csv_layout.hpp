@@ -9,10 +9,10 @@
 #include <string_view>
 #include <vector>
 
+#include "base/sql/sql_lexer.hpp"
 #include "common/csv/csv_options.hpp"
 #include "common/csv/csv_reader.hpp"
 #include "core/data/table_description.hpp"
-#include "core/sql/sql_lexer.hpp"
 
 namespace quorate {
 

@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
+#include "base/util/digest.hpp"
 #include "common/csv/csv_rows.hpp"
 #include "common/csv/row_batch.hpp"
-#include "core/util/digest.hpp"
 
 namespace quorate {
 

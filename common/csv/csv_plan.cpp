@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/util/ascii.hpp"
-#include "core/util/quoting.hpp"
+#include "base/util/ascii.hpp"
+#include "base/util/quoting.hpp"
 
 namespace quorate {
 

@@ -6,10 +6,10 @@
 #include <string>
 #include <vector>
 
+#include "base/sql/sql_lexer.hpp"
 #include "common/csv/csv_layout.hpp"
 #include "common/csv/formula_escapes.hpp"
 #include "common/values/column_conversion.hpp"
-#include "core/sql/sql_lexer.hpp"
 
 namespace quorate {
 

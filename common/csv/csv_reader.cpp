@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/text/line_ends.hpp"
+#include "base/text/line_ends.hpp"
 
 namespace quorate {
 namespace {

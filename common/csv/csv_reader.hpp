@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/util/error.hpp"
 #include "common/values/shown_cell.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

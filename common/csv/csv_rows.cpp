@@ -2,10 +2,10 @@
 
 #include <utility>
 
+#include "base/util/ascii.hpp"
+#include "base/util/quoting.hpp"
 #include "common/csv/csv_blob.hpp"
 #include "common/csv/csv_formulas.hpp"
-#include "core/util/ascii.hpp"
-#include "core/util/quoting.hpp"
 
 namespace quorate {
 namespace {

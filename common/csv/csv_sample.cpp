@@ -4,7 +4,7 @@
 #include <ranges>
 #include <utility>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 
 namespace quorate {
 namespace {

@@ -3,9 +3,9 @@
 #include <set>
 #include <utility>
 
+#include "base/util/ascii.hpp"
+#include "base/util/quoting.hpp"
 #include "common/csv/csv_formulas.hpp"
-#include "core/util/ascii.hpp"
-#include "core/util/quoting.hpp"
 
 namespace quorate {
 namespace {

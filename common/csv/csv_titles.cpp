@@ -4,8 +4,8 @@
 #include <ranges>
 #include <set>
 
+#include "base/util/ascii.hpp"
 #include "common/values/spelled_number.hpp"
-#include "core/util/ascii.hpp"
 
 namespace quorate {
 namespace {

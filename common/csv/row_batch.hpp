@@ -6,8 +6,8 @@
 #include <limits>
 #include <vector>
 
-#include "core/data/parameter_rows.hpp"
-#include "core/util/error_reason.hpp"
+#include "base/data/parameter_rows.hpp"
+#include "base/util/error_reason.hpp"
 
 namespace quorate {
 

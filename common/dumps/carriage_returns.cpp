@@ -1,6 +1,6 @@
 #include "common/dumps/carriage_returns.hpp"
 
-#include "core/sql/sql_lexer.hpp"
+#include "base/sql/sql_lexer.hpp"
 
 namespace quorate {
 

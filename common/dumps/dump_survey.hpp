@@ -10,9 +10,9 @@
 #include <string>
 #include <string_view>
 
+#include "base/sql/sql_words.hpp"
 #include "common/dumps/dump_contents.hpp"
 #include "common/dumps/dump_plan.hpp"
-#include "core/sql/sql_words.hpp"
 
 namespace quorate {
 

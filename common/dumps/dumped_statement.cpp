@@ -1,8 +1,8 @@
 #include "common/dumps/dumped_statement.hpp"
 
-#include "core/sql/sql_lexer.hpp"
-#include "core/util/ascii.hpp"
-#include "core/util/quoting.hpp"
+#include "base/sql/sql_lexer.hpp"
+#include "base/util/ascii.hpp"
+#include "base/util/quoting.hpp"
 
 namespace quorate {
 namespace {

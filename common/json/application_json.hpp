@@ -1,7 +1,7 @@
 // An application's state, as its host reports it and the API shows it.
 #pragma once
 
-#include "common/json/json_tree.hpp"
+#include "base/json/json_tree.hpp"
 #include "core/cluster/application_report.hpp"
 
 namespace quorate {

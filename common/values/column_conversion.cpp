@@ -8,12 +8,12 @@
 #include <cmath>
 #include <utility>
 
+#include "base/util/ascii.hpp"
+#include "base/util/quoting.hpp"
+#include "base/util/whole_number.hpp"
 #include "common/values/primary_key.hpp"
 #include "common/values/shown_cell.hpp"
 #include "common/values/stored_number.hpp"
-#include "core/util/ascii.hpp"
-#include "core/util/quoting.hpp"
-#include "core/util/whole_number.hpp"
 #include "engines/sqlite/values/conversions.hpp"
 
 namespace quorate {

@@ -7,10 +7,10 @@
 #include <string>
 #include <string_view>
 
+#include "base/data/value.hpp"
+#include "base/util/error.hpp"
 #include "common/values/column_kind.hpp"
 #include "common/values/column_spelling.hpp"
-#include "core/data/value.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

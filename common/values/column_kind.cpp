@@ -4,7 +4,7 @@
 #include <array>
 #include <string>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 #include "engines/sqlite/values/affinity.hpp"
 
 namespace quorate {

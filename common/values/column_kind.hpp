@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "core/sql/sql_lexer.hpp"
+#include "base/sql/sql_lexer.hpp"
 
 namespace quorate {
 

@@ -5,8 +5,8 @@
 #include <span>
 #include <string>
 
+#include "base/util/error.hpp"
 #include "core/data/table_description.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

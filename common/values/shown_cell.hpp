@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/text/utf8.hpp"
+#include "base/text/utf8.hpp"
 
 namespace quorate {
 

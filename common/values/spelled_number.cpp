@@ -5,7 +5,7 @@
 #include <charconv>
 #include <cstdint>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 
 namespace quorate {
 namespace {

@@ -6,9 +6,9 @@
 #include <cmath>
 #include <cstdlib>
 
-#include "common/json/json_writer.hpp"
-#include "core/util/ascii.hpp"
-#include "core/util/whole_number.hpp"
+#include "base/json/json_writer.hpp"
+#include "base/util/ascii.hpp"
+#include "base/util/whole_number.hpp"
 #include "engines/sqlite/values/conversions.hpp"
 
 namespace quorate {

@@ -4,8 +4,8 @@
 
 #include <charconv>
 
-#include "common/process/escaped_output.hpp"
-#include "core/text/utf8.hpp"
+#include "base/process/escaped_output.hpp"
+#include "base/text/utf8.hpp"
 
 namespace quorate::volume {
 

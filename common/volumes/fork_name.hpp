@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/util/random_number.hpp"
+#include "base/util/random_number.hpp"
 
 namespace quorate::volume {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/util/error_reason.hpp"
+#include "base/util/error_reason.hpp"
 #include "core/wire/batch_codec.hpp"
 #include "core/wire/wire_fields.hpp"
 

@@ -1,7 +1,7 @@
 #include "core/catalog/catalog_file.hpp"
 
-#include "core/storage/file.hpp"
-#include "core/util/digest.hpp"
+#include "base/files/file.hpp"
+#include "base/util/digest.hpp"
 #include "core/wire/wire_fields.hpp"
 
 namespace quorate {

@@ -5,8 +5,8 @@
 #include <optional>
 #include <set>
 
+#include "base/files/disk.hpp"
 #include "core/catalog/catalog.hpp"
-#include "core/storage/disk.hpp"
 
 namespace quorate {
 

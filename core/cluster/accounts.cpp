@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <array>
 
+#include "base/data/bytes.hpp"
+#include "base/util/ascii.hpp"
 #include "core/cluster/database_info.hpp"
-#include "core/data/bytes.hpp"
-#include "core/util/ascii.hpp"
 
 namespace quorate {
 namespace {

@@ -11,11 +11,11 @@
 #include <string_view>
 #include <vector>
 
+#include "base/util/error.hpp"
+#include "base/util/persistent_map.hpp"
+#include "base/util/shared_value.hpp"
 #include "core/cluster/database_id.hpp"
 #include "core/data/rights.hpp"
-#include "core/util/error.hpp"
-#include "core/util/persistent_map.hpp"
-#include "core/util/shared_value.hpp"
 
 namespace quorate {
 

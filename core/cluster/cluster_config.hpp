@@ -12,12 +12,12 @@
 #include <utility>
 #include <vector>
 
+#include "base/data/parameter_rows.hpp"
+#include "base/util/live.hpp"
 #include "core/cluster/cluster_settings.hpp"
 #include "core/cluster/database_id.hpp"
 #include "core/data/consistency_mode.hpp"
-#include "core/data/parameter_rows.hpp"
 #include "core/runtime/usable_cores.hpp"
-#include "core/util/live.hpp"
 
 namespace quorate {
 

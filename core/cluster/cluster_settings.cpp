@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "core/util/hex.hpp"
-#include "core/util/whole_number.hpp"
+#include "base/util/hex.hpp"
+#include "base/util/whole_number.hpp"
 
 namespace quorate {
 namespace {

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/util/ascii.hpp"
+#include "base/util/error_reason.hpp"
 #include "core/cluster/membership.hpp"
-#include "core/util/ascii.hpp"
-#include "core/util/error_reason.hpp"
 
 namespace quorate {
 

@@ -7,9 +7,9 @@
 #include <string_view>
 #include <vector>
 
+#include "base/util/error.hpp"
 #include "core/cluster/cluster_settings.hpp"
 #include "core/cluster/database_id.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -5,7 +5,7 @@
 #include <charconv>
 #include <cstdio>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 
 namespace quorate {
 

@@ -5,7 +5,7 @@
 #include <future>
 #include <stop_token>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 
 namespace quorate {
 

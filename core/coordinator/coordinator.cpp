@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/util/error_reason.hpp"
 #include "core/coordinator/coordinator_routing.hpp"
 #include "core/coordinator/stored_key.hpp"
 #include "core/coordinator/table_renames.hpp"
 #include "core/data/read_stamp.hpp"
 #include "core/data/transaction_limit.hpp"
 #include "core/node/witness_node.hpp"
-#include "core/util/error_reason.hpp"
 
 namespace quorate {
 namespace {

@@ -4,8 +4,8 @@
 #include <limits>
 #include <utility>
 
+#include "base/util/error_reason.hpp"
 #include "core/data/series.hpp"
-#include "core/util/error_reason.hpp"
 
 namespace quorate {
 namespace {

@@ -9,12 +9,12 @@
 #include <mutex>
 #include <shared_mutex>
 
+#include "base/util/guaranteed_callback.hpp"
+#include "base/util/tenant_usage.hpp"
 #include "core/coordinator/coordinator.hpp"
 #include "core/coordinator/write_sequences.hpp"
 #include "core/node/db_node.hpp"
 #include "core/runtime/executor.hpp"
-#include "core/util/guaranteed_callback.hpp"
-#include "core/util/tenant_usage.hpp"
 
 namespace quorate {
 

@@ -4,11 +4,11 @@
 #include <thread>
 #include <utility>
 
+#include "base/util/guaranteed_callback.hpp"
 #include "core/coordinator/shared_database_impl.hpp"
 #include "core/coordinator/stored_key.hpp"
 #include "core/coordinator/table_renames.hpp"
 #include "core/data/read_stamp.hpp"
-#include "core/util/guaranteed_callback.hpp"
 
 namespace quorate {
 

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/util/error_reason.hpp"
 #include "core/coordinator/shared_database_impl.hpp"
 #include "core/coordinator/stored_key.hpp"
 #include "core/data/read_stamp.hpp"
 #include "core/runtime/task_end.hpp"
-#include "core/util/error_reason.hpp"
 #include "core/wire/outcome_codec.hpp"
 
 namespace quorate {

@@ -9,12 +9,12 @@
 #include <mutex>
 #include <vector>
 
+#include "base/util/guaranteed_callback.hpp"
 #include "core/coordinator/open_sessions.hpp"
 #include "core/coordinator/shared_database.hpp"
 #include "core/replica/query_stream.hpp"
 #include "core/runtime/growing_pool.hpp"
 #include "core/telemetry/query_times.hpp"
-#include "core/util/guaranteed_callback.hpp"
 
 namespace quorate {
 

@@ -2,9 +2,9 @@
 #include <thread>
 #include <utility>
 
+#include "base/util/backoff.hpp"
 #include "core/coordinator/shared_database_impl.hpp"
 #include "core/runtime/task_end.hpp"
-#include "core/util/backoff.hpp"
 
 namespace quorate {
 namespace {

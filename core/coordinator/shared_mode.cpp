@@ -4,7 +4,7 @@
 #include <thread>
 #include <utility>
 
-#include "core/util/backoff.hpp"
+#include "base/util/backoff.hpp"
 
 namespace quorate {
 namespace {

@@ -5,8 +5,8 @@
 #include <optional>
 #include <utility>
 
-#include "core/sql/sql_lexer.hpp"
-#include "core/util/quoting.hpp"
+#include "base/sql/sql_lexer.hpp"
+#include "base/util/quoting.hpp"
 
 namespace quorate {
 namespace {

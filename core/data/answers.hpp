@@ -7,11 +7,11 @@
 #include <string>
 #include <vector>
 
+#include "base/util/shared_value.hpp"
 #include "core/data/consistency_mode.hpp"
 #include "core/data/content_digest.hpp"
 #include "core/data/query.hpp"
 #include "core/data/transaction.hpp"
-#include "core/util/shared_value.hpp"
 
 namespace quorate {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/data/parameter_rows.hpp"
+#include "base/data/parameter_rows.hpp"
 
 namespace quorate {
 namespace {

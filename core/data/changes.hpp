@@ -21,7 +21,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/data/value_bytes.hpp"
+#include "base/data/value_bytes.hpp"
 
 namespace quorate {
 

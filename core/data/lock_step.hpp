@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "core/util/digest.hpp"
+#include "base/util/digest.hpp"
 
 namespace quorate {
 

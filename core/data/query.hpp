@@ -10,11 +10,11 @@
 #include <string>
 #include <vector>
 
+#include "base/data/value.hpp"
+#include "base/util/memory_budget.hpp"
+#include "base/util/shared_value.hpp"
 #include "core/data/repetition.hpp"
 #include "core/data/rights.hpp"
-#include "core/data/value.hpp"
-#include "core/util/memory_budget.hpp"
-#include "core/util/shared_value.hpp"
 
 namespace quorate {
 

@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "core/util/digest.hpp"
+#include "base/util/digest.hpp"
 
 namespace quorate {
 

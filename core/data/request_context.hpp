@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/util/shared_value.hpp"
 #include "core/data/rights.hpp"
-#include "core/util/shared_value.hpp"
 
 namespace quorate {
 

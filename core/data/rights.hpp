@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 
 namespace quorate {
 

@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/util/error.hpp"
 #include "core/data/query.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -1,6 +1,6 @@
 #include "core/data/transaction.hpp"
 
-#include "core/data/bytes.hpp"
+#include "base/data/bytes.hpp"
 
 namespace quorate {
 

@@ -7,16 +7,16 @@
 #include <string>
 #include <vector>
 
+#include "base/data/parameter_rows.hpp"
+#include "base/data/value.hpp"
+#include "base/util/digest.hpp"
+#include "base/util/error.hpp"
+#include "base/util/memory_budget.hpp"
+#include "base/util/shared_value.hpp"
 #include "core/data/consistency_mode.hpp"
 #include "core/data/lock_step.hpp"
-#include "core/data/parameter_rows.hpp"
 #include "core/data/repetition.hpp"
 #include "core/data/rights.hpp"
-#include "core/data/value.hpp"
-#include "core/util/digest.hpp"
-#include "core/util/error.hpp"
-#include "core/util/memory_budget.hpp"
-#include "core/util/shared_value.hpp"
 
 namespace quorate {
 

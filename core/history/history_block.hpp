@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/data/value_bytes.hpp"
+#include "base/data/value_bytes.hpp"
 
 namespace quorate {
 

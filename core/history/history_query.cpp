@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "core/data/bytes.hpp"
+#include "base/data/bytes.hpp"
 #include "core/history/table_lineage.hpp"
 
 namespace quorate {

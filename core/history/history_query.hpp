@@ -12,9 +12,9 @@
 #include <string>
 #include <vector>
 
+#include "base/util/error.hpp"
 #include "core/data/query.hpp"
 #include "core/history/history_settings.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -3,7 +3,7 @@
 #include <tuple>
 #include <utility>
 
-#include "core/data/bytes.hpp"
+#include "base/data/bytes.hpp"
 #include "core/history/table_lineage.hpp"
 
 namespace quorate {

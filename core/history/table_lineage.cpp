@@ -4,7 +4,7 @@
 #include <iterator>
 #include <utility>
 
-#include "core/data/bytes.hpp"
+#include "base/data/bytes.hpp"
 
 namespace quorate {
 namespace {

@@ -3,7 +3,7 @@
 #include <string_view>
 #include <utility>
 
-#include "core/data/bytes.hpp"
+#include "base/data/bytes.hpp"
 
 namespace quorate {
 namespace {

@@ -8,8 +8,8 @@
 #include <memory>
 #include <mutex>
 
+#include "base/util/shared_value.hpp"
 #include "core/cluster/accounts.hpp"
-#include "core/util/shared_value.hpp"
 
 namespace quorate {
 

@@ -3,6 +3,7 @@
 // whole list; a part gets the members that it uses.
 #pragma once
 
+#include "base/util/stall_watch.hpp"
 #include "core/host/cluster_state.hpp"
 #include "core/host/consensus.hpp"
 #include "core/host/member_changes.hpp"
@@ -12,7 +13,6 @@
 #include "core/host/node_runtime.hpp"
 #include "core/host/replica_listener.hpp"
 #include "core/host/shared_space.hpp"
-#include "core/host/stall_watch.hpp"
 #include "core/host/write_router.hpp"
 #include "core/storage/space_reserve.hpp"
 

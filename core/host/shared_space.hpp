@@ -7,10 +7,10 @@
 #include <cstdint>
 #include <optional>
 
+#include "base/util/error.hpp"
 #include "core/data/consistency_mode.hpp"
 #include "core/storage/prepare_limits.hpp"
 #include "core/storage/space_ledger.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
 #include "core/wire/batch_codec.hpp"
 
 namespace quorate {

@@ -6,10 +6,10 @@
 
 #include <mutex>
 
+#include "base/util/shared_count.hpp"
 #include "core/lanes/lane_role.hpp"
 #include "core/lanes/task_watch.hpp"
 #include "core/runtime/strand.hpp"
-#include "core/util/shared_count.hpp"
 
 namespace quorate {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/util/backoff.hpp"
+#include "base/util/backoff.hpp"
 
 namespace quorate {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/util/error_reason.hpp"
+#include "base/util/error_reason.hpp"
 
 namespace quorate {
 

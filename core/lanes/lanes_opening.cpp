@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "base/files/file.hpp"
 #include "core/catalog/state_in_main.hpp"
-#include "core/storage/file.hpp"
 
 namespace quorate {
 namespace {

@@ -6,7 +6,7 @@
 
 #include <optional>
 
-#include "core/host/stall_watch.hpp"
+#include "base/util/stall_watch.hpp"
 #include "core/runtime/strand.hpp"
 
 namespace quorate {

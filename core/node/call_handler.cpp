@@ -2,9 +2,9 @@
 
 #include <utility>
 
+#include "base/util/error_reason.hpp"
 #include "core/node/call_answers.hpp"
 #include "core/node/cluster_view.hpp"
-#include "core/util/error_reason.hpp"
 
 namespace quorate {
 namespace {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/util/version.hpp"
 #include "core/node/cluster_view.hpp"
-#include "core/util/version.hpp"
 
 namespace quorate {
 namespace {

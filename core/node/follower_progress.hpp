@@ -10,8 +10,8 @@
 #include <mutex>
 #include <optional>
 
+#include "base/util/digest.hpp"
 #include "core/consensus/types.hpp"
-#include "core/util/digest.hpp"
 
 namespace quorate {
 

@@ -8,9 +8,9 @@
 #include <map>
 #include <mutex>
 
+#include "base/util/error.hpp"
 #include "core/cluster/mount_report.hpp"
 #include "core/consensus/types.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

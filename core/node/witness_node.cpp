@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/util/version.hpp"
+#include "base/util/version.hpp"
 
 namespace quorate {
 namespace {

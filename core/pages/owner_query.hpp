@@ -1,9 +1,9 @@
 // Asks which mount owns a database. Callers need not know how the owner is stored and sent.
 #pragma once
 
+#include "base/util/error.hpp"
 #include "core/data/query.hpp"
 #include "core/pages/page_step.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "core/data/bytes.hpp"
+#include "base/data/bytes.hpp"
 
 namespace quorate {
 

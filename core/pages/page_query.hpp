@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
+#include "base/util/error.hpp"
 #include "core/data/query.hpp"
 #include "core/pages/page_list.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -8,8 +8,8 @@
 #include <cstdint>
 #include <string>
 
+#include "base/util/digest.hpp"
 #include "core/runtime/executor.hpp"
-#include "core/util/digest.hpp"
 
 namespace quorate {
 

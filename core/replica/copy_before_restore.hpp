@@ -8,11 +8,11 @@
 #include <functional>
 #include <optional>
 
+#include "base/util/checked_mutex.hpp"
 #include "core/consensus/types.hpp"
 #include "core/data/answers.hpp"
 #include "core/host/node_runtime.hpp"
 #include "core/storage/engine_files.hpp"
-#include "core/util/checked_mutex.hpp"
 #include "core/writing/replica_progress.hpp"
 
 namespace quorate {

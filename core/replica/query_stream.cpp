@@ -4,7 +4,7 @@
 #include <optional>
 #include <utility>
 
-#include "core/util/guaranteed_callback.hpp"
+#include "base/util/guaranteed_callback.hpp"
 
 namespace quorate {
 namespace {

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/util/error_reason.hpp"
+#include "base/util/quoting.hpp"
 #include "core/runtime/last_words.hpp"
-#include "core/util/error_reason.hpp"
-#include "core/util/quoting.hpp"
 #include "core/writing/culprit_watch.hpp"
 
 namespace quorate {

@@ -15,10 +15,10 @@
 #include <thread>
 #include <vector>
 
+#include "base/util/stall_watch.hpp"
 #include "core/host/node_accounts.hpp"
 #include "core/host/node_health.hpp"
 #include "core/host/node_runtime.hpp"
-#include "core/host/stall_watch.hpp"
 #include "core/replica/copy_before_restore.hpp"
 #include "core/replica/kept_moments.hpp"
 #include "core/replica/query_stream.hpp"

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "core/util/guaranteed_callback.hpp"
+#include "base/util/guaranteed_callback.hpp"
 
 namespace quorate {
 namespace {

@@ -9,7 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "core/util/tenant.hpp"
+#include "base/util/tenant.hpp"
 
 namespace quorate {
 

@@ -8,7 +8,7 @@
 #include <functional>
 #include <utility>
 
-#include "core/util/tenant.hpp"
+#include "base/util/tenant.hpp"
 
 namespace quorate {
 

@@ -11,7 +11,7 @@
 #include <unordered_map>
 #include <utility>
 
-#include "core/util/tenant.hpp"
+#include "base/util/tenant.hpp"
 
 namespace quorate {
 

@@ -4,7 +4,7 @@
 
 #include <memory>
 
-#include "core/storage/disk.hpp"
+#include "base/files/disk.hpp"
 
 namespace quorate {
 

@@ -3,8 +3,8 @@
 #include <array>
 #include <utility>
 
+#include "base/data/value_bytes.hpp"
 #include "core/cluster/accounts.hpp"
-#include "core/data/value_bytes.hpp"
 
 namespace quorate {
 

@@ -7,10 +7,10 @@
 #include <string_view>
 #include <vector>
 
+#include "base/util/digest.hpp"
 #include "core/cluster/membership.hpp"
 #include "core/data/transaction_time.hpp"
 #include "core/storage/engine.hpp"
-#include "core/util/digest.hpp"
 
 namespace quorate {
 

@@ -7,8 +7,8 @@
 #include <memory>
 #include <vector>
 
+#include "base/files/disk.hpp"
 #include "core/cluster/database_id.hpp"
-#include "core/storage/disk.hpp"
 #include "core/storage/replicated_engine.hpp"
 #include "core/storage/snapshot_store.hpp"
 

@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
-#include "core/storage/disk.hpp"
-#include "core/storage/durable_directories.hpp"
-#include "core/storage/file.hpp"
+#include "base/files/disk.hpp"
+#include "base/files/durable_directories.hpp"
+#include "base/files/file.hpp"
 
 namespace quorate {
 namespace {

@@ -8,10 +8,10 @@
 #include <cstring>
 #include <thread>
 
+#include "base/files/file.hpp"
+#include "base/util/widest_xxh3.hpp"
 #include "core/storage/background_close.hpp"
-#include "core/storage/file.hpp"
 #include "core/telemetry/histogram.hpp"
-#include "core/util/widest_xxh3.hpp"
 
 namespace quorate {
 namespace {

@@ -30,12 +30,12 @@
 #include <string_view>
 #include <vector>
 
+#include "base/files/disk.hpp"
+#include "base/util/error.hpp"
+#include "base/util/random_number.hpp"
 #include "core/consensus/rules.hpp"
-#include "core/storage/disk.hpp"
 #include "core/storage/segment_guard.hpp"
 #include "core/storage/space_reserve.hpp"
-#include "core/util/error.hpp"
-#include "core/util/random_number.hpp"
 
 namespace quorate {
 

@@ -9,8 +9,8 @@
 #include <limits>
 #include <optional>
 
+#include "base/util/error.hpp"
 #include "core/data/transaction.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

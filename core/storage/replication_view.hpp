@@ -11,8 +11,8 @@
 #include <string>
 #include <vector>
 
+#include "base/util/error.hpp"
 #include "core/cluster/position.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

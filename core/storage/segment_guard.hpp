@@ -10,7 +10,7 @@
 #include <filesystem>
 #include <memory>
 
-#include "core/storage/disk.hpp"
+#include "base/files/disk.hpp"
 
 namespace quorate {
 

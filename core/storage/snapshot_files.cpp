@@ -4,9 +4,9 @@
 #include <sstream>
 #include <vector>
 
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
+#include "base/util/running_digest.hpp"
 #include "core/storage/paced_writeback.hpp"
-#include "core/util/running_digest.hpp"
 
 namespace quorate {
 namespace {

@@ -5,7 +5,7 @@
 
 #include <memory>
 
-#include "core/storage/disk.hpp"
+#include "base/files/disk.hpp"
 #include "core/storage/snapshot_store.hpp"
 
 namespace quorate {

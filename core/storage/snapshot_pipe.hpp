@@ -9,9 +9,9 @@
 #include <string>
 #include <string_view>
 
+#include "base/util/digest.hpp"
+#include "base/util/error.hpp"
 #include "core/consensus/types.hpp"
-#include "core/util/digest.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <limits>
 
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
 
 namespace quorate {
 namespace {

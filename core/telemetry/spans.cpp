@@ -6,7 +6,7 @@
 #include <cstdio>
 #include <random>
 
-#include "core/util/random_number.hpp"
+#include "base/util/random_number.hpp"
 
 namespace quorate {
 

@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/sql/sql_lexer.hpp"
+#include "base/sql/sql_lexer.hpp"
 
 namespace quorate {
 

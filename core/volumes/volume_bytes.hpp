@@ -4,7 +4,7 @@
 
 #include <vector>
 
-#include "core/data/bytes.hpp"
+#include "base/data/bytes.hpp"
 #include "core/volumes/volume_state.hpp"
 
 namespace quorate::volume {

@@ -8,7 +8,7 @@
 #include <variant>
 #include <vector>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 #include "core/volumes/volume_state.hpp"
 
 namespace quorate::volume {

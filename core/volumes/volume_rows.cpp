@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "core/util/digest.hpp"
+#include "base/util/digest.hpp"
 
 namespace quorate::volume {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/data/bytes.hpp"
+#include "base/data/bytes.hpp"
 #include "core/data/transaction.hpp"
 
 namespace quorate {

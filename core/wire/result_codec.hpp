@@ -2,7 +2,7 @@
 // format is stored on disk, so it must not change.
 #pragma once
 
-#include "core/data/bytes.hpp"
+#include "base/data/bytes.hpp"
 #include "core/data/transaction.hpp"
 
 namespace quorate {

@@ -3,7 +3,7 @@
 #include <string_view>
 #include <utility>
 
-#include "core/util/error_reason.hpp"
+#include "base/util/error_reason.hpp"
 #include "core/wire/command_codec.hpp"
 
 namespace quorate {

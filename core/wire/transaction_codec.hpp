@@ -9,7 +9,7 @@
 
 #include <vector>
 
-#include "core/data/bytes.hpp"
+#include "base/data/bytes.hpp"
 #include "core/data/transaction.hpp"
 
 namespace quorate {

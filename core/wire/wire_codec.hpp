@@ -1,6 +1,6 @@
 // Encodes messages between processes. Two processes use the newest format that both know, so that a
 // cluster can be upgraded one process at a time. The first byte is its version. Integers are
-// little-endian and fixed-width, strings are length-prefixed (core/data/bytes.hpp), and a variant
+// little-endian and fixed-width, strings are length-prefixed (base/data/bytes.hpp), and a variant
 // is the index of its alternative followed by the alternative.
 //
 // The input may come from anywhere, and can only make decoding fail. Counts and lengths are checked

@@ -12,10 +12,10 @@
 #include <optional>
 #include <utility>
 
+#include "base/util/stall_watch.hpp"
 #include "core/host/cluster_state.hpp"
 #include "core/host/consensus.hpp"
 #include "core/host/node_runtime.hpp"
-#include "core/host/stall_watch.hpp"
 #include "core/host/submission.hpp"
 
 namespace quorate {

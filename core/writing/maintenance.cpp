@@ -4,9 +4,9 @@
 #include <string>
 #include <string_view>
 
+#include "base/sql/sql_lexer.hpp"
+#include "base/util/ascii.hpp"
 #include "core/commands/command.hpp"
-#include "core/sql/sql_lexer.hpp"
-#include "core/util/ascii.hpp"
 
 namespace quorate {
 namespace {

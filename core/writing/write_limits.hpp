@@ -6,10 +6,10 @@
 #include <optional>
 #include <vector>
 
+#include "base/util/stall_watch.hpp"
 #include "core/host/cluster_state.hpp"
 #include "core/host/node_runtime.hpp"
 #include "core/host/shared_space.hpp"
-#include "core/host/stall_watch.hpp"
 #include "core/host/write_router.hpp"
 #include "core/writing/culprit_watch.hpp"
 #include "core/writing/write_allowance.hpp"

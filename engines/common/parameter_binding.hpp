@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "core/data/parameter_rows.hpp"
-#include "core/data/value.hpp"
-#include "core/util/error.hpp"
+#include "base/data/parameter_rows.hpp"
+#include "base/data/value.hpp"
+#include "base/util/error.hpp"
 
 namespace quorate {
 

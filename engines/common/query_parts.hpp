@@ -3,8 +3,8 @@
 
 #include <functional>
 
+#include "base/util/error.hpp"
 #include "core/data/query.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "base/util/memory_budget.hpp"
 #include "core/storage/replicated_engine.hpp"
-#include "core/util/memory_budget.hpp"
 
 namespace quorate {
 

@@ -3,9 +3,9 @@
 
 #include <cstdint>
 
+#include "base/sql/sql_lexer.hpp"
+#include "base/util/error.hpp"
 #include "core/data/transaction.hpp"
-#include "core/sql/sql_lexer.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

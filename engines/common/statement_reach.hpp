@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "base/util/error.hpp"
+#include "base/util/shared_value.hpp"
 #include "core/data/rights.hpp"
-#include "core/util/error.hpp"
-#include "core/util/shared_value.hpp"
 
 namespace quorate {
 

@@ -2,7 +2,7 @@
 
 #include <type_traits>
 
-#include "core/util/running_digest.hpp"
+#include "base/util/running_digest.hpp"
 
 namespace quorate {
 

@@ -9,8 +9,8 @@
 #include <memory>
 #include <string_view>
 
-#include "core/data/value.hpp"
-#include "core/util/digest.hpp"
+#include "base/data/value.hpp"
+#include "base/util/digest.hpp"
 
 namespace quorate {
 

@@ -1,7 +1,7 @@
 // Orders values as SQLite does: NULL, numbers, text, BLOBs.
 #pragma once
 
-#include "core/data/value.hpp"
+#include "base/data/value.hpp"
 
 namespace quorate {
 

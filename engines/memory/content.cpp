@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <limits>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 
 #include "engines/common/result_budget.hpp"
 

@@ -11,9 +11,9 @@
 #include <string_view>
 #include <vector>
 
+#include "base/util/ascii.hpp"
+#include "base/util/persistent_map.hpp"
 #include "core/storage/replicated_engine.hpp"
-#include "core/util/ascii.hpp"
-#include "core/util/persistent_map.hpp"
 #include "engines/common/value_digest.hpp"
 #include "engines/memory/compare.hpp"
 

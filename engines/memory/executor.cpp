@@ -1,7 +1,7 @@
 #include "engines/memory/executor.hpp"
 
-#include "core/util/ascii.hpp"
-#include "core/util/error_reason.hpp"
+#include "base/util/ascii.hpp"
+#include "base/util/error_reason.hpp"
 #include "engines/memory/selection.hpp"
 
 namespace quorate {

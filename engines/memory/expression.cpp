@@ -5,7 +5,7 @@
 #include <cstdio>
 #include <cstdlib>
 
-#include "core/util/error_reason.hpp"
+#include "base/util/error_reason.hpp"
 
 namespace quorate {
 namespace {

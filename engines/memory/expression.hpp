@@ -5,7 +5,7 @@
 #include <random>
 #include <vector>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 #include "engines/memory/content.hpp"
 #include "engines/memory/syntax.hpp"
 

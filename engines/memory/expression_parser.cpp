@@ -4,8 +4,8 @@
 #include <charconv>
 #include <cstdlib>
 
-#include "core/util/ascii.hpp"
-#include "core/util/hex.hpp"
+#include "base/util/ascii.hpp"
+#include "base/util/hex.hpp"
 
 namespace quorate {
 namespace {

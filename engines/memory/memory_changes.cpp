@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 #include "engines/memory/parser.hpp"
 
 namespace quorate {

@@ -4,7 +4,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 #include "engines/memory/parser.hpp"
 
 namespace quorate {

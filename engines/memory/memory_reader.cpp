@@ -2,7 +2,7 @@
 
 #include <chrono>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 #include "engines/common/query_parts.hpp"
 
 namespace quorate {

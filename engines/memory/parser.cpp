@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 
-#include "core/util/ascii.hpp"
-#include "core/util/error_reason.hpp"
+#include "base/util/ascii.hpp"
+#include "base/util/error_reason.hpp"
 #include "engines/memory/expression_parser.hpp"
 #include "engines/memory/token_cursor.hpp"
 

@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 #include "engines/memory/syntax.hpp"
 
 namespace quorate {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <chrono>
 
-#include "core/util/ascii.hpp"
-#include "core/util/error_reason.hpp"
+#include "base/util/ascii.hpp"
+#include "base/util/error_reason.hpp"
 
 namespace quorate {
 namespace {

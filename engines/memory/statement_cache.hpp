@@ -5,7 +5,7 @@
 #include <string>
 #include <unordered_map>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 #include "engines/memory/syntax.hpp"
 
 namespace quorate {

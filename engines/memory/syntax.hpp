@@ -16,7 +16,7 @@
 #include <variant>
 #include <vector>
 
-#include "core/data/value.hpp"
+#include "base/data/value.hpp"
 #include "engines/common/parameter_binding.hpp"
 #include "engines/memory/content.hpp"
 

@@ -1,6 +1,6 @@
 #include "engines/memory/token_cursor.hpp"
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 
 namespace quorate {
 

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 #include "engines/memory/tokenizer.hpp"
 
 namespace quorate {

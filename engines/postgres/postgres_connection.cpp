@@ -9,7 +9,7 @@
 #include <cstring>
 #include <utility>
 
-#include "core/util/error_reason.hpp"
+#include "base/util/error_reason.hpp"
 #include "engines/postgres/postgres_error.hpp"
 #include "engines/postgres/postgres_values.hpp"
 

@@ -20,8 +20,8 @@
 #include <utility>
 #include <vector>
 
-#include "core/data/value.hpp"
-#include "core/util/error.hpp"
+#include "base/data/value.hpp"
+#include "base/util/error.hpp"
 #include "engines/postgres/postgres_service.hpp"
 
 namespace quorate {

@@ -2,10 +2,10 @@
 
 #include <string_view>
 
-#include "core/data/value_bytes.hpp"
+#include "base/data/value_bytes.hpp"
 #include "engines/postgres/postgres_values.hpp"
 
-#include "core/sql/sql_lexer.hpp"
+#include "base/sql/sql_lexer.hpp"
 
 namespace quorate {
 namespace {

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "core/data/parameter_rows.hpp"
+#include "base/data/parameter_rows.hpp"
 #include "engines/postgres/postgres_text.hpp"
 
 namespace quorate {

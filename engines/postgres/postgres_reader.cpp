@@ -4,8 +4,8 @@
 #include <deque>
 #include <utility>
 
+#include "base/util/ascii.hpp"
 #include "core/runtime/task_end.hpp"
-#include "core/util/ascii.hpp"
 #include "engines/common/query_parts.hpp"
 #include "engines/common/result_budget.hpp"
 #include "engines/common/whole_result.hpp"

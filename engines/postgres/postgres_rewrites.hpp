@@ -2,7 +2,7 @@
 // transaction that began before. PostgreSQL reports no conflict for that.
 #pragma once
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 
 namespace quorate {
 

@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
-#include "core/sql/sql_lexer.hpp"
-#include "core/util/ascii.hpp"
+#include "base/sql/sql_lexer.hpp"
+#include "base/util/ascii.hpp"
 
 namespace quorate {
 namespace {

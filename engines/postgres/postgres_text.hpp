@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 #include "engines/common/parameter_binding.hpp"
 
 namespace quorate {

@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 
 namespace quorate {
 

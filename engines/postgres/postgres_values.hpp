@@ -5,7 +5,7 @@
 
 #include <string>
 
-#include "core/data/value.hpp"
+#include "base/data/value.hpp"
 
 namespace quorate {
 

@@ -4,10 +4,10 @@
 
 #include <system_error>
 
+#include "base/files/disk.hpp"
+#include "base/files/file.hpp"
+#include "base/files/links.hpp"
 #include "core/history/history_block.hpp"
-#include "core/storage/disk.hpp"
-#include "core/storage/file.hpp"
-#include "core/storage/links.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/import/database_copy.hpp"
 #include "engines/sqlite/import/foreign_database.hpp"

@@ -10,8 +10,8 @@
 #include <chrono>
 #include <cstring>
 
-#include "common/json/json_tree.hpp"
-#include "common/process/logging.hpp"
+#include "base/json/json_tree.hpp"
+#include "base/process/logging.hpp"
 
 namespace quorate {
 namespace {

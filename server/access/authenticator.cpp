@@ -4,11 +4,11 @@
 #include <array>
 #include <boost/asio/co_spawn.hpp>
 
-#include "common/json/base64.hpp"
-#include "common/secrets/secrets.hpp"
+#include "base/json/base64.hpp"
+#include "base/secrets/secrets.hpp"
+#include "base/util/ascii.hpp"
+#include "base/util/unix_time.hpp"
 #include "core/cluster/database_info.hpp"
-#include "core/util/ascii.hpp"
-#include "core/util/unix_time.hpp"
 #include "server/access/database_roles.hpp"
 #include "server/access/jwt_verifier.hpp"
 #include "server/http/async_waiting.hpp"

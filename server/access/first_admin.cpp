@@ -4,8 +4,8 @@
 #include <future>
 #include <thread>
 
-#include "common/secrets/secrets.hpp"
-#include "core/util/unix_time.hpp"
+#include "base/secrets/secrets.hpp"
+#include "base/util/unix_time.hpp"
 #include "server/joining/admission_records.hpp"
 
 namespace quorate {

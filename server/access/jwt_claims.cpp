@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "common/json/json_tree.hpp"
+#include "base/json/json_tree.hpp"
 #include "core/cluster/database_info.hpp"
 
 namespace quorate {

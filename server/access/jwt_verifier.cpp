@@ -1,7 +1,7 @@
 #include "server/access/jwt_verifier.hpp"
 
-#include "common/secrets/secrets.hpp"
-#include "core/util/unix_time.hpp"
+#include "base/secrets/secrets.hpp"
+#include "base/util/unix_time.hpp"
 #include "server/access/key_source.hpp"
 #include "server/http/async_waiting.hpp"
 

@@ -8,7 +8,7 @@
 #include <memory>
 #include <sstream>
 
-#include "common/json/base64.hpp"
+#include "base/json/base64.hpp"
 
 namespace quorate {
 namespace {

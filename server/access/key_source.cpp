@@ -5,10 +5,10 @@
 
 #include <algorithm>
 
-#include "common/http/http_fetch.hpp"
-#include "core/text/text_file.hpp"
-#include "core/util/backoff.hpp"
-#include "core/util/waiting.hpp"
+#include "base/http/http_fetch.hpp"
+#include "base/text/text_file.hpp"
+#include "base/util/backoff.hpp"
+#include "base/util/waiting.hpp"
 #include "server/http/url_text.hpp"
 
 namespace quorate {

@@ -7,7 +7,7 @@
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 
-#include "common/secrets/secrets.hpp"
+#include "base/secrets/secrets.hpp"
 
 namespace quorate {
 

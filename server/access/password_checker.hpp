@@ -13,7 +13,7 @@
 #include <string>
 #include <utility>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 
 namespace quorate {
 

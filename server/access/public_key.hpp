@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "common/json/json_tree.hpp"
+#include "base/json/json_tree.hpp"
 #include "server/access/signed_token.hpp"
 
 namespace quorate {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 
-#include "common/json/base64.hpp"
-#include "common/json/json_tree.hpp"
+#include "base/json/base64.hpp"
+#include "base/json/json_tree.hpp"
 
 namespace quorate {
 namespace {

@@ -7,8 +7,8 @@
 #include <mutex>
 #include <string>
 
+#include "base/util/error.hpp"
 #include "core/cluster/accounts.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

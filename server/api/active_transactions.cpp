@@ -1,6 +1,6 @@
 #include "server/api/active_transactions.hpp"
 
-#include "core/util/waiting.hpp"
+#include "base/util/waiting.hpp"
 
 namespace quorate {
 

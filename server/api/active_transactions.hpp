@@ -9,8 +9,8 @@
 #include <mutex>
 #include <unordered_map>
 
+#include "base/util/live.hpp"
 #include "core/data/query.hpp"
-#include "core/util/live.hpp"
 
 namespace quorate {
 

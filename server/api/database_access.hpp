@@ -2,10 +2,10 @@
 // outlives it.
 #pragma once
 
+#include "base/sql/sql_words.hpp"
 #include "core/cluster/cluster_config.hpp"
 #include "core/coordinator/cluster.hpp"
 #include "core/coordinator/database.hpp"
-#include "core/sql/sql_words.hpp"
 
 namespace quorate {
 

@@ -9,11 +9,11 @@
 #include <string_view>
 #include <utility>
 
-#include "common/json/json_writer.hpp"
+#include "base/json/json_writer.hpp"
+#include "base/util/error.hpp"
 #include "core/coordinator/database.hpp"
 #include "core/data/query.hpp"
 #include "core/data/transaction.hpp"
-#include "core/util/error.hpp"
 #include "server/access/authenticator.hpp"
 #include "server/api/database_access.hpp"
 #include "server/http/http_message.hpp"

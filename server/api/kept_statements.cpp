@@ -2,8 +2,8 @@
 
 #include <utility>
 
+#include "base/util/random_number.hpp"
 #include "core/data/turn_step.hpp"
-#include "core/util/random_number.hpp"
 #include "core/wire/transaction_codec.hpp"
 
 namespace quorate {

@@ -8,7 +8,7 @@
 #include <variant>
 #include <vector>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 #include "server/access/identity.hpp"
 #include "server/http/http_message.hpp"
 

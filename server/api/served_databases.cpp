@@ -6,7 +6,7 @@
 #include <filesystem>
 #include <utility>
 
-#include "core/util/random_number.hpp"
+#include "base/util/random_number.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/http/await_result.hpp"
 

@@ -1,6 +1,6 @@
 #include "server/api/web_socket_upgrade.hpp"
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 
 namespace quorate {
 

@@ -6,10 +6,10 @@
 #include <utility>
 #include <vector>
 
+#include "base/util/error_reason.hpp"
+#include "base/util/random_number.hpp"
+#include "base/util/unix_time.hpp"
 #include "core/data/turn_step.hpp"
-#include "core/util/error_reason.hpp"
-#include "core/util/random_number.hpp"
-#include "core/util/unix_time.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/http/await_result.hpp"
 

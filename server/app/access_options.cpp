@@ -1,5 +1,5 @@
 #include "server/app/access_options.hpp"
-#include "core/text/text_file.hpp"
+#include "base/text/text_file.hpp"
 
 #include <filesystem>
 #include <sstream>

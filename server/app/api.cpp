@@ -10,7 +10,7 @@
 #include <utility>
 #include <variant>
 
-#include "common/json/json_writer.hpp"
+#include "base/json/json_writer.hpp"
 #include "core/cluster/database_info.hpp"
 #include "core/runtime/contention.hpp"
 #include "core/volumes/volume_step.hpp"

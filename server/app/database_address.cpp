@@ -4,8 +4,8 @@
 #include <string>
 #include <utility>
 
+#include "base/util/ascii.hpp"
 #include "core/cluster/database_info.hpp"
-#include "core/util/ascii.hpp"
 #include "server/api/router.hpp"
 #include "server/http/problem.hpp"
 #include "server/http/request_target.hpp"

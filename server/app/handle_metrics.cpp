@@ -11,10 +11,10 @@
 #include <iterator>
 #include <limits>
 
+#include "base/util/version.hpp"
 #include "core/storage/backed_up.hpp"
 #include "core/telemetry/histogram.hpp"
 #include "core/telemetry/statement_times.hpp"
-#include "core/util/version.hpp"
 #include "server/api/admin/metric_label.hpp"
 #include "server/api/admin/mount_metrics.hpp"
 #include "server/api/cluster_services.hpp"

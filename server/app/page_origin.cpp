@@ -1,6 +1,6 @@
 #include "server/app/page_origin.hpp"
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 #include "server/api/web_socket_upgrade.hpp"
 #include "server/http/accepted_media.hpp"
 #include "server/http/proxy_marks.hpp"

@@ -3,7 +3,7 @@
 // WebSockets without a preflight, and only hide the response from the page.
 #pragma once
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 #include "server/http/cors.hpp"
 #include "server/http/http_message.hpp"
 

@@ -7,9 +7,9 @@
 #include <cstdlib>
 #include <fstream>
 
-#include "common/secrets/root_login.hpp"
-#include "common/secrets/secrets.hpp"
-#include "common/secrets/small_files.hpp"
+#include "base/files/small_files.hpp"
+#include "base/secrets/root_login.hpp"
+#include "base/secrets/secrets.hpp"
 #include "config/setting_values.hpp"
 
 namespace quorate {

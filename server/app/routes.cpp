@@ -1,6 +1,6 @@
 #include <array>
 
-#include "core/util/error_reason.hpp"
+#include "base/util/error_reason.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/ingest/ingest_handlers.hpp"
 #include "server/api/pages/page_handlers.hpp"

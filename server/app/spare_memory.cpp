@@ -8,8 +8,8 @@
 #include <cstdlib>
 #include <stop_token>
 
-#include "core/util/memory_budget.hpp"
-#include "core/util/waiting.hpp"
+#include "base/util/memory_budget.hpp"
+#include "base/util/waiting.hpp"
 
 // tcmalloc's own interface. Builds with sanitizers have another allocator.
 extern "C" {

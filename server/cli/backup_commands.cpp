@@ -11,8 +11,8 @@
 #include <memory>
 #include <tuple>
 
+#include "base/files/durable_directories.hpp"
 #include "clients/cpp/database_choice.hpp"
-#include "core/storage/durable_directories.hpp"
 #include "server/backup/format/database_list.hpp"
 #include "server/backup/restoring/backup_restore.hpp"
 #include "server/backup/restoring/restore_check.hpp"

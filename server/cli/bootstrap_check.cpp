@@ -6,7 +6,7 @@
 #include <csignal>
 #include <filesystem>
 
-#include "core/util/waiting.hpp"
+#include "base/util/waiting.hpp"
 
 namespace quorate {
 namespace {

@@ -11,6 +11,7 @@
 #include <iostream>
 #include <sstream>
 
+#include "base/util/version.hpp"
 #include "clients/cli/commands/account_commands.hpp"
 #include "clients/cli/commands/changes_command.hpp"
 #include "clients/cli/commands/database_commands.hpp"
@@ -30,7 +31,6 @@
 #include "config/otel_variables.hpp"
 #include "config/setting.hpp"
 #include "config/setting_scopes.hpp"
-#include "core/util/version.hpp"
 #include "engines/registry.hpp"
 #include "server/cli/backup_commands.hpp"
 #include "server/cli/certs_command.hpp"

@@ -7,9 +7,9 @@
 #include <iostream>
 #include <sstream>
 
+#include "base/files/durable_directories.hpp"
 #include "clients/cli/commands/join_tokens.hpp"
 #include "clients/cli/terminal/text_table.hpp"
-#include "core/storage/durable_directories.hpp"
 #include "server/cli/backup_source.hpp"
 #include "server/cli/cluster_commands.hpp"
 #include "server/cli/node_setup.hpp"

@@ -4,12 +4,12 @@
 #include <ranges>
 #include <thread>
 
+#include "base/files/file.hpp"
+#include "base/files/small_files.hpp"
+#include "base/secrets/secrets.hpp"
 #include "clients/cli/commands/join_tokens.hpp"
 #include "clients/cli/terminal/text_table.hpp"
 #include "clients/cpp/api_client.hpp"
-#include "common/secrets/secrets.hpp"
-#include "common/secrets/small_files.hpp"
-#include "core/storage/file.hpp"
 #include "server/cli/cluster_commands.hpp"
 #include "server/cli/node_setup.hpp"
 #include "server/cli/own_address.hpp"

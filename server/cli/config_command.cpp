@@ -8,9 +8,9 @@
 #include <ostream>
 #include <set>
 
-#include "common/json/json_writer.hpp"
+#include "base/files/file.hpp"
+#include "base/json/json_writer.hpp"
 #include "config/setting_values.hpp"
-#include "core/storage/file.hpp"
 #include "server/app/access_options.hpp"
 #include "server/backup/stores/backup_store.hpp"
 #include "server/cli/cli.hpp"

@@ -8,7 +8,7 @@
 #include <future>
 #include <stdexcept>
 
-#include "core/util/waiting.hpp"
+#include "base/util/waiting.hpp"
 #include "server/cluster/embedded_cluster.hpp"
 
 namespace quorate {

@@ -5,7 +5,7 @@
 #include <ostream>
 #include <string>
 
-#include "common/http/http_fetch.hpp"
+#include "base/http/http_fetch.hpp"
 #include "config/setting_values.hpp"
 
 namespace quorate {

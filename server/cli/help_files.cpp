@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "core/util/version.hpp"
+#include "base/util/version.hpp"
 
 namespace quorate {
 namespace {

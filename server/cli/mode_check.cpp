@@ -5,7 +5,7 @@
 #include <csignal>
 #include <string>
 
-#include "core/util/waiting.hpp"
+#include "base/util/waiting.hpp"
 
 namespace quorate {
 

@@ -3,8 +3,8 @@
 #include <pwd.h>
 #include <unistd.h>
 
+#include "base/files/file.hpp"
 #include "clients/child/child_program.hpp"
-#include "core/storage/file.hpp"
 
 namespace quorate {
 namespace {

@@ -7,12 +7,12 @@
 #include <cstdlib>
 #include <iostream>
 
-#include "common/json/json_writer.hpp"
-#include "common/secrets/small_files.hpp"
+#include "base/files/durable_directories.hpp"
+#include "base/files/file.hpp"
+#include "base/files/small_files.hpp"
+#include "base/json/json_writer.hpp"
+#include "base/text/text_file.hpp"
 #include "config/toml_file.hpp"
-#include "core/storage/durable_directories.hpp"
-#include "core/storage/file.hpp"
-#include "core/text/text_file.hpp"
 #include "server/cli/cli.hpp"
 #include "server/cli/own_address.hpp"
 

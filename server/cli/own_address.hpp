@@ -4,8 +4,8 @@
 
 #include <string>
 
+#include "base/util/error.hpp"
 #include "config/setting_values.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -14,12 +14,12 @@
 #include <stop_token>
 #include <thread>
 
-#include "common/process/logging.hpp"
-#include "common/secrets/small_files.hpp"
+#include "base/files/file.hpp"
+#include "base/files/small_files.hpp"
+#include "base/process/logging.hpp"
+#include "base/util/memory_budget.hpp"
+#include "base/util/waiting.hpp"
 #include "core/runtime/contention.hpp"
-#include "core/storage/file.hpp"
-#include "core/util/memory_budget.hpp"
-#include "core/util/waiting.hpp"
 #include "server/access/first_admin.hpp"
 #include "server/app/access_options.hpp"
 #include "server/app/api.hpp"

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <chrono>
 
+#include "base/util/waiting.hpp"
 #include "config/setting_values.hpp"
-#include "core/util/waiting.hpp"
 #include "server/cluster/cluster_member_impl.hpp"
 #include "server/cluster/copy_check.hpp"
 #include "server/peer/peer_probe.hpp"

@@ -12,11 +12,11 @@
 #include <iterator>
 #include <map>
 
-#include "core/storage/disk.hpp"
-#include "core/storage/durable_directories.hpp"
-#include "core/storage/file.hpp"
+#include "base/files/disk.hpp"
+#include "base/files/durable_directories.hpp"
+#include "base/files/file.hpp"
+#include "base/util/random_number.hpp"
 #include "core/storage/snapshot_files.hpp"
-#include "core/util/random_number.hpp"
 #include "engines/registry.hpp"
 #include "server/cluster/database_files.hpp"
 #include "server/cluster/file_access.hpp"

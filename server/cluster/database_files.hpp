@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/storage/links.hpp"
+#include "base/files/links.hpp"
 
 namespace quorate {
 

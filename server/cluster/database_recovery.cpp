@@ -4,12 +4,12 @@
 #include <memory>
 #include <utility>
 
+#include "base/files/file.hpp"
+#include "base/util/unix_time.hpp"
 #include "core/catalog/catalog_file.hpp"
 #include "core/catalog/database_meta.hpp"
 #include "core/catalog/state_in_main.hpp"
-#include "core/storage/file.hpp"
 #include "core/storage/snapshot_files.hpp"
-#include "core/util/unix_time.hpp"
 #include "engines/registry.hpp"
 #include "server/cluster/former_catalog.hpp"
 #include "server/cluster/node_databases.hpp"

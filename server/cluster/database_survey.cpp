@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/files/file.hpp"
 #include "core/catalog/database_meta.hpp"
-#include "core/storage/file.hpp"
 #include "engines/sqlite/read/database_inspection.hpp"
 #include "server/cluster/former_catalog.hpp"
 #include "server/cluster/node_databases.hpp"

@@ -9,7 +9,7 @@
 #include <filesystem>
 #include <map>
 
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
 #include "server/cluster/cluster_files.hpp"
 #include "server/cluster/recovery.hpp"
 

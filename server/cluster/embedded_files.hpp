@@ -3,8 +3,8 @@
 
 #include <string>
 
+#include "base/util/error.hpp"
 #include "core/cluster/cluster_config.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -8,7 +8,7 @@
 #include <cstring>
 #include <vector>
 
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
 #include "server/cluster/database_files.hpp"
 #include "server/cluster/node_databases.hpp"
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "base/files/directory_lock.hpp"
 #include "core/cluster/cluster_config.hpp"
-#include "core/storage/directory_lock.hpp"
 #include "core/storage/log_rescue.hpp"
 #include "core/storage/replicated_engine.hpp"
 #include "server/cluster/database_survey.hpp"

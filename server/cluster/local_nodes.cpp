@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <filesystem>
 
-#include "core/util/waiting.hpp"
+#include "base/util/waiting.hpp"
 #include "server/cluster/local_nodes_impl.hpp"
 #include "server/cluster/node_databases.hpp"
 

@@ -1,6 +1,6 @@
 #include "server/cluster/member_admission.hpp"
 
-#include "common/json/json_writer.hpp"
+#include "base/json/json_writer.hpp"
 #include "server/access/audit_log.hpp"
 #include "server/joining/node_gate.hpp"
 

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
+#include "base/util/random_number.hpp"
 #include "config/setting_values.hpp"
-#include "core/util/random_number.hpp"
 
 namespace quorate {
 namespace {

@@ -10,9 +10,9 @@
 #include <tuple>
 #include <utility>
 
+#include "base/files/durable_directories.hpp"
+#include "base/files/file.hpp"
 #include "core/cluster/database_info.hpp"
-#include "core/storage/durable_directories.hpp"
-#include "core/storage/file.hpp"
 #include "core/storage/snapshot_files.hpp"
 #include "engines/registry.hpp"
 #include "server/cluster/database_files.hpp"

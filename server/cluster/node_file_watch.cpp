@@ -4,8 +4,8 @@
 
 #include <utility>
 
+#include "base/files/file.hpp"
 #include "core/replica/last_copy.hpp"
-#include "core/storage/file.hpp"
 #include "core/storage/unused_path.hpp"
 #include "server/cluster/node_databases.hpp"
 

@@ -3,9 +3,9 @@
 #include <filesystem>
 #include <fstream>
 
-#include "core/storage/disk.hpp"
-#include "core/storage/file.hpp"
-#include "core/util/digest.hpp"
+#include "base/files/disk.hpp"
+#include "base/files/file.hpp"
+#include "base/util/digest.hpp"
 
 namespace quorate {
 namespace {

@@ -7,8 +7,8 @@
 #include <set>
 #include <string>
 
+#include "base/util/error.hpp"
 #include "core/cluster/cluster_config.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -8,8 +8,8 @@
 #include <memory>
 #include <utility>
 
-#include "core/storage/durable_directories.hpp"
-#include "core/storage/file.hpp"
+#include "base/files/durable_directories.hpp"
+#include "base/files/file.hpp"
 #include "core/storage/lost_accounts.hpp"
 #include "engines/registry.hpp"
 #include "server/cluster/cluster_files.hpp"

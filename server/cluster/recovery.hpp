@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
+#include "base/util/error.hpp"
 #include "core/cluster/cluster_config.hpp"
-#include "core/util/error.hpp"
 #include "server/cluster/database_recovery.hpp"
 #include "server/cluster/local_copy.hpp"
 

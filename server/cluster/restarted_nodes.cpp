@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "core/util/backoff.hpp"
+#include "base/util/backoff.hpp"
 #include "server/cluster/local_nodes_impl.hpp"
 
 namespace quorate {

@@ -7,9 +7,9 @@
 #include <thread>
 #include <utility>
 
+#include "base/files/directory_lock.hpp"
 #include "core/node/witness_node.hpp"
 #include "core/runtime/thread_executor.hpp"
-#include "core/storage/directory_lock.hpp"
 #include "core/storage/log_epoch.hpp"
 #include "server/cluster/cluster_files.hpp"
 

@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <string_view>
 
+#include "base/util/ascii.hpp"
 #include "core/data/changes.hpp"
-#include "core/util/ascii.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 
 namespace quorate {

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "core/util/error_reason.hpp"
+#include "base/util/error_reason.hpp"
 #include "server/backup/restoring/database_rebuilder.hpp"
 #include "server/backup/restoring/restored_node.hpp"
 

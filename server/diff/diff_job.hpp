@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <string>
 
-#include "common/json/json_tree.hpp"
+#include "base/json/json_tree.hpp"
 #include "core/cluster/cluster_config.hpp"
 #include "core/cluster/database_info.hpp"
 #include "engines/sqlite/diff/commit_effects.hpp"

@@ -2,9 +2,9 @@
 
 #include <filesystem>
 
+#include "base/util/unix_time.hpp"
+#include "base/util/whole_number.hpp"
 #include "common/values/spelled_date.hpp"
-#include "core/util/unix_time.hpp"
-#include "core/util/whole_number.hpp"
 #include "server/api/handler_tools.hpp"
 
 namespace quorate {

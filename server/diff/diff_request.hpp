@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "common/json/json_writer.hpp"
+#include "base/json/json_writer.hpp"
 #include "engines/sqlite/diff/state_comparison.hpp"
 #include "server/backup/format/backup_point.hpp"
 

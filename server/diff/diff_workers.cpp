@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 
 namespace quorate {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <cerrno>
 
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
 #include "server/backup/restoring/database_replay.hpp"
 #include "server/backup/restoring/entry_spool.hpp"
 #include "server/cluster/node_databases.hpp"

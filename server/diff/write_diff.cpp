@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/text/utf8.hpp"
+#include "base/text/utf8.hpp"
 #include "engines/sqlite/diff/file_pages.hpp"
 #include "engines/sqlite/diff/files/file_differences.hpp"
 #include "engines/sqlite/diff/files/inner_database.hpp"

@@ -1,7 +1,7 @@
 #include "server/door/base_sender.hpp"
 
-#include "core/storage/disk.hpp"
-#include "core/util/random_number.hpp"
+#include "base/files/disk.hpp"
+#include "base/util/random_number.hpp"
 
 namespace quorate::door {
 

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <utility>
 
-#include "core/util/running_digest.hpp"
+#include "base/util/running_digest.hpp"
 #include "core/wire/transport.hpp"
 
 namespace quorate::door {

@@ -9,8 +9,8 @@
 #include <optional>
 #include <set>
 
-#include "core/storage/directory_lock.hpp"
-#include "core/util/checked_mutex.hpp"
+#include "base/files/directory_lock.hpp"
+#include "base/util/checked_mutex.hpp"
 #include "server/cluster/branch_choice.hpp"
 #include "server/door/stored_node.hpp"
 #include "server/joining/node_gate.hpp"

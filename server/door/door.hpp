@@ -5,8 +5,8 @@
 
 #include <functional>
 
+#include "base/util/error.hpp"
 #include "core/cluster/cluster_config.hpp"
-#include "core/util/error.hpp"
 #include "server/joining/node_gate.hpp"
 
 namespace quorate::door {

@@ -1,6 +1,6 @@
 #include "server/door/row_backup.hpp"
 
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
 #include "engines/sqlite/import/database_copy.hpp"
 #include "server/door/files/file_steps.hpp"
 #include "server/door/rows/row_replay.hpp"

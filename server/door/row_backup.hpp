@@ -4,9 +4,9 @@
 #include <filesystem>
 #include <functional>
 
+#include "base/util/digest.hpp"
+#include "base/util/error.hpp"
 #include "core/consensus/types.hpp"
-#include "core/util/digest.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate::door {
 

@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "core/util/error_reason.hpp"
+#include "base/util/error_reason.hpp"
 #include "server/health/cluster_verdicts.hpp"
 #include "server/http/await_result.hpp"
 

@@ -9,7 +9,7 @@
 #include <string>
 #include <utility>
 
-#include "core/util/waiting.hpp"
+#include "base/util/waiting.hpp"
 #include "server/health/health.hpp"
 
 namespace quorate {

@@ -10,7 +10,7 @@
 #include <stop_token>
 #include <thread>
 
-#include "common/process/service_manager.hpp"
+#include "base/process/service_manager.hpp"
 #include "server/health/judged_process.hpp"
 
 namespace quorate {

@@ -5,9 +5,9 @@
 #include <utility>
 #include <vector>
 
+#include "base/util/whole_number.hpp"
 #include "core/history/history_time.hpp"
 #include "core/history/table_lineage.hpp"
-#include "core/util/whole_number.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/history_access.hpp"
 #include "server/history/change_json.hpp"

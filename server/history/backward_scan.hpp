@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "common/json/json_writer.hpp"
+#include "base/json/json_writer.hpp"
 #include "core/history/history_block.hpp"
 #include "core/history/history_query.hpp"
 #include "server/api/database_access.hpp"

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "base/util/ascii.hpp"
 #include "core/history/history_time.hpp"
-#include "core/util/ascii.hpp"
 #include "server/json/json_document.hpp"
 
 namespace quorate {

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <string>
 
-#include "common/json/json_writer.hpp"
+#include "base/json/json_writer.hpp"
 #include "core/history/history_block.hpp"
 
 namespace quorate {

@@ -2,7 +2,7 @@
 
 #include <charconv>
 
-#include "core/util/digest.hpp"
+#include "base/util/digest.hpp"
 
 namespace quorate {
 namespace {

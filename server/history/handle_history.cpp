@@ -3,7 +3,7 @@
 #include <limits>
 #include <utility>
 
-#include "common/json/json_tree.hpp"
+#include "base/json/json_tree.hpp"
 #include "core/commands/command.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/history_access.hpp"

@@ -3,7 +3,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/history_access.hpp"
 #include "server/api/served_database.hpp"

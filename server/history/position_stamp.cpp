@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "base/util/digest.hpp"
 #include "core/history/last_entry_query.hpp"
-#include "core/util/digest.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/history/database_marks.hpp"
 

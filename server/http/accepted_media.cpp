@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 #include "server/http/header_map.hpp"
 
 namespace quorate {

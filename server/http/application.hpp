@@ -9,7 +9,7 @@
 #include <optional>
 #include <string_view>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 #include "server/http/http_message.hpp"
 #include "server/http/problem.hpp"
 

@@ -1,11 +1,11 @@
-// How a coroutine waits for something that cannot notify it: core/util/waiting.hpp without
+// How a coroutine waits for something that cannot notify it: base/util/waiting.hpp without
 // blocking. The caller resumes on its own executor.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>
 #include <functional>
 
-#include "core/util/waiting.hpp"
+#include "base/util/waiting.hpp"
 
 namespace quorate {
 

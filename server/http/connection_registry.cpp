@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/util/random_number.hpp"
+#include "base/util/random_number.hpp"
 
 namespace quorate {
 namespace {

@@ -11,9 +11,9 @@
 #include <utility>
 #include <vector>
 
+#include "base/util/error_reason.hpp"
+#include "base/util/memory_budget.hpp"
 #include "core/data/request_context.hpp"
-#include "core/util/error_reason.hpp"
-#include "core/util/memory_budget.hpp"
 #include "server/http/body_source.hpp"
 #include "server/http/body_stream.hpp"
 #include "server/http/header_map.hpp"

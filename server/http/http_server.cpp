@@ -13,8 +13,8 @@
 #include <thread>
 #include <vector>
 
+#include "base/util/waiting.hpp"
 #include "config/setting_values.hpp"
-#include "core/util/waiting.hpp"
 #include "server/http/connection_registry.hpp"
 #include "server/http/session.hpp"
 

@@ -6,8 +6,8 @@
 #include <memory>
 #include <string>
 
+#include "base/util/error.hpp"
 #include "config/http_options.hpp"
-#include "core/util/error.hpp"
 #include "server/http/application.hpp"
 
 namespace quorate {

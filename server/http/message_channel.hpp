@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/util/memory_budget.hpp"
+#include "base/util/memory_budget.hpp"
 
 namespace quorate {
 

@@ -2,7 +2,7 @@
 
 #include <chrono>
 
-#include "core/util/waiting.hpp"
+#include "base/util/waiting.hpp"
 
 namespace quorate {
 namespace {

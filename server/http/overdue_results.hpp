@@ -4,8 +4,8 @@
 #include <mutex>
 #include <thread>
 
+#include "base/util/error.hpp"
 #include "core/data/query.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -1,7 +1,7 @@
 #include "server/http/problem.hpp"
 
-#include "common/json/json_writer.hpp"
-#include "core/util/error_reason.hpp"
+#include "base/json/json_writer.hpp"
+#include "base/util/error_reason.hpp"
 #include "server/http/accepted_media.hpp"
 
 namespace quorate {

@@ -5,7 +5,7 @@
 #include <span>
 #include <string_view>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 #include "server/http/http_message.hpp"
 
 namespace quorate {

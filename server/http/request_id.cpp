@@ -5,8 +5,8 @@
 #include <charconv>
 #include <cstdint>
 
+#include "base/util/random_number.hpp"
 #include "core/data/request_context.hpp"
-#include "core/util/random_number.hpp"
 
 namespace quorate {
 

@@ -4,7 +4,7 @@
 
 #include <cstdint>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 #include "server/http/accepted_media.hpp"
 #include "server/http/request_target.hpp"
 

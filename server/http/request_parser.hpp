@@ -7,9 +7,9 @@
 #include <boost/version.hpp>
 #include <string_view>
 
+#include "base/util/error.hpp"
+#include "base/util/memory_budget.hpp"
 #include "config/http_options.hpp"
-#include "core/util/error.hpp"
-#include "core/util/memory_budget.hpp"
 #include "server/http/application.hpp"
 #include "server/http/http_message.hpp"
 #include "server/http/problem.hpp"

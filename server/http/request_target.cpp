@@ -5,8 +5,8 @@
 #include <boost/url/url_view.hpp>
 #include <optional>
 
-#include "core/util/ascii.hpp"
-#include "core/util/hex.hpp"
+#include "base/util/ascii.hpp"
+#include "base/util/hex.hpp"
 
 namespace quorate {
 

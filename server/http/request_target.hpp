@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 #include "server/http/http_message.hpp"
 
 namespace quorate {

@@ -4,7 +4,7 @@
 #include <charconv>
 #include <ctime>
 
-#include "common/json/json_writer.hpp"
+#include "base/json/json_writer.hpp"
 
 namespace quorate {
 

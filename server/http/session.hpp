@@ -16,9 +16,9 @@
 #include <optional>
 #include <string>
 
+#include "base/util/memory_budget.hpp"
 #include "config/http_options.hpp"
 #include "core/telemetry/repeated_events.hpp"
-#include "core/util/memory_budget.hpp"
 #include "server/http/application.hpp"
 #include "server/http/fair_loop.hpp"
 #include "server/http/request_parser.hpp"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <chrono>
 
-#include "common/secrets/secrets.hpp"
+#include "base/secrets/secrets.hpp"
 #include "server/joining/host_tokens.hpp"
 
 namespace quorate {

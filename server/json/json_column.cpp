@@ -1,8 +1,8 @@
 #include "server/json/json_column.hpp"
 
-#include "common/json/base64.hpp"
-#include "common/json/json_writer.hpp"
-#include "core/util/ascii.hpp"
+#include "base/json/base64.hpp"
+#include "base/json/json_writer.hpp"
+#include "base/util/ascii.hpp"
 #include "engines/sqlite/values/conversions.hpp"
 #include "server/json/json_document.hpp"
 #include "server/json/parameters_json.hpp"

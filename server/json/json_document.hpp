@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "common/json/json_tree.hpp"
+#include "base/json/json_tree.hpp"
 
 namespace quorate {
 

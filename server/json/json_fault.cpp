@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/text/utf8.hpp"
+#include "base/text/utf8.hpp"
 
 namespace quorate {
 namespace {

@@ -5,9 +5,9 @@
 #include <memory>
 #include <string_view>
 
-#include "common/json/json_value.hpp"
-#include "core/util/error.hpp"
-#include "core/util/live.hpp"
+#include "base/json/json_value.hpp"
+#include "base/util/error.hpp"
+#include "base/util/live.hpp"
 #include "server/json/parameter_rows_json.hpp"
 
 namespace quorate {

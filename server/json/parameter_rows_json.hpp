@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
-#include "common/json/json_value.hpp"
-#include "core/data/parameter_rows.hpp"
-#include "core/util/error.hpp"
+#include "base/data/parameter_rows.hpp"
+#include "base/json/json_value.hpp"
+#include "base/util/error.hpp"
 
 namespace quorate {
 

@@ -3,7 +3,7 @@
 #include <charconv>
 #include <limits>
 
-#include "common/json/base64.hpp"
+#include "base/json/base64.hpp"
 #include "server/json/json_reader.hpp"
 #include "server/json/request_fields.hpp"
 

@@ -3,10 +3,10 @@
 
 #include <string_view>
 
-#include "common/json/json_value.hpp"
+#include "base/data/value.hpp"
+#include "base/json/json_value.hpp"
+#include "base/util/error.hpp"
 #include "core/cluster/cluster_config.hpp"
-#include "core/data/value.hpp"
-#include "core/util/error.hpp"
 #include "server/json/json_pointer.hpp"
 
 namespace quorate {

@@ -7,10 +7,10 @@
 #include <string>
 #include <string_view>
 
-#include "common/json/json_value.hpp"
+#include "base/json/json_value.hpp"
+#include "base/util/error.hpp"
 #include "core/cluster/cluster_config.hpp"
 #include "core/data/query.hpp"
-#include "core/util/error.hpp"
 #include "server/json/json_pointer.hpp"
 
 namespace quorate {

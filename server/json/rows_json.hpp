@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "common/json/json_writer.hpp"
-#include "core/data/value.hpp"
+#include "base/data/value.hpp"
+#include "base/json/json_writer.hpp"
 
 namespace quorate {
 

@@ -4,7 +4,7 @@
 #include <boost/asio/this_coro.hpp>
 #include <ranges>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 #include "server/api/served_database.hpp"
 #include "server/api/web_socket_upgrade.hpp"
 #include "server/libsql/libsql_handlers.hpp"

@@ -1,8 +1,8 @@
 // What statements mean to a libSQL client's connection.
 #pragma once
 
-#include "core/data/value.hpp"
-#include "core/sql/sql_words.hpp"
+#include "base/data/value.hpp"
+#include "base/sql/sql_words.hpp"
 #include "server/api/transactions/open_transaction.hpp"
 
 namespace quorate {

@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-#include "common/json/json_writer.hpp"
+#include "base/json/json_writer.hpp"
 #include "server/libsql/libsql_batch.hpp"
 
 namespace quorate {

@@ -6,9 +6,9 @@
 #include <cmath>
 #include <utility>
 
-#include "common/json/base64.hpp"
-#include "common/json/json_writer.hpp"
-#include "core/util/error_reason.hpp"
+#include "base/json/base64.hpp"
+#include "base/json/json_writer.hpp"
+#include "base/util/error_reason.hpp"
 #include "server/json/request_fields.hpp"
 
 namespace quorate {

@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "common/json/json_value.hpp"
+#include "base/json/json_value.hpp"
 #include "core/cluster/cluster_config.hpp"
 #include "core/data/transaction.hpp"
 #include "server/libsql/libsql_infinity.hpp"

@@ -6,9 +6,9 @@
 #include <string_view>
 #include <vector>
 
+#include "base/sql/sql_lexer.hpp"
 #include "core/cluster/cluster_config.hpp"
 #include "core/data/transaction.hpp"
-#include "core/sql/sql_lexer.hpp"
 
 namespace quorate {
 

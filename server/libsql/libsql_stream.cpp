@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <array>
 
+#include "base/util/error_reason.hpp"
+#include "base/util/quoting.hpp"
 #include "core/data/commit_key.hpp"
-#include "core/util/error_reason.hpp"
-#include "core/util/quoting.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/idempotency_header.hpp"
 #include "server/api/transactions/transaction_fate.hpp"

@@ -10,8 +10,8 @@
 #include <utility>
 #include <vector>
 
-#include "core/sql/session_counters.hpp"
-#include "core/sql/sql_words.hpp"
+#include "base/sql/session_counters.hpp"
+#include "base/sql/sql_words.hpp"
 #include "server/api/database_access.hpp"
 #include "server/api/interactive_transactions.hpp"
 #include "server/api/transactions/keyed_request.hpp"

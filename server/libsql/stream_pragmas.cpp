@@ -5,8 +5,8 @@
 #include <cstdlib>
 #include <string>
 
-#include "core/util/ascii.hpp"
-#include "core/util/quoting.hpp"
+#include "base/util/ascii.hpp"
+#include "base/util/quoting.hpp"
 
 namespace quorate {
 namespace {

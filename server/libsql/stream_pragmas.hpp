@@ -8,9 +8,9 @@
 #include <string_view>
 #include <vector>
 
-#include "core/data/bytes.hpp"
+#include "base/data/bytes.hpp"
+#include "base/sql/sql_words.hpp"
 #include "core/data/transaction.hpp"
-#include "core/sql/sql_words.hpp"
 
 namespace quorate {
 

@@ -1,7 +1,7 @@
 // GET /v1/mounts and PUT /v1/mounts/{id}
 #include <utility>
 
-#include "common/json/json_tree.hpp"
+#include "base/json/json_tree.hpp"
 #include "server/api/admin/database_viewer.hpp"
 #include "server/api/cluster_services.hpp"
 #include "server/api/handler_tools.hpp"

@@ -1,11 +1,11 @@
 // GET, PUT and DELETE /v1/owner
 #include <utility>
 
-#include "common/json/json_tree.hpp"
+#include "base/json/json_tree.hpp"
+#include "base/util/random_number.hpp"
 #include "core/commands/page_command.hpp"
 #include "core/pages/mount_rules.hpp"
 #include "core/pages/owner_query.hpp"
-#include "core/util/random_number.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/write_lock_client.hpp"
 #include "server/json/request_fields.hpp"

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <charconv>
 
-#include "core/util/error_reason.hpp"
-#include "core/util/whole_number.hpp"
+#include "base/util/error_reason.hpp"
+#include "base/util/whole_number.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/http/await_result.hpp"
 #include "server/json/request_fields.hpp"

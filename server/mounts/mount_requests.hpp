@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "common/json/json_value.hpp"
+#include "base/json/json_value.hpp"
 #include "core/cluster/mount_report.hpp"
 #include "core/pages/page_step.hpp"
 #include "server/api/served_database.hpp"

@@ -1,8 +1,8 @@
 // Reads what a mount or a volume's host reports about itself.
 #pragma once
 
+#include "base/util/error.hpp"
 #include "core/cluster/mount_report.hpp"
-#include "core/util/error.hpp"
 #include "server/http/http_message.hpp"
 
 namespace quorate {

@@ -9,8 +9,8 @@
 #include <boost/asio/connect.hpp>
 #include <utility>
 
+#include "base/util/backoff.hpp"
 #include "config/setting_values.hpp"
-#include "core/util/backoff.hpp"
 
 namespace quorate {
 

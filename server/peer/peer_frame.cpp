@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <cstring>
 
-#include "core/data/bytes.hpp"
-#include "core/util/widest_xxh3.hpp"
+#include "base/data/bytes.hpp"
+#include "base/util/widest_xxh3.hpp"
 
 namespace quorate {
 namespace {

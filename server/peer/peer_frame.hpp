@@ -12,8 +12,8 @@
 #include <variant>
 #include <vector>
 
+#include "base/util/error.hpp"
 #include "core/cluster/membership.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

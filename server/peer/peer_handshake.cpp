@@ -7,7 +7,7 @@
 #include <boost/beast/http/string_body.hpp>
 #include <charconv>
 
-#include "common/json/json_tree.hpp"
+#include "base/json/json_tree.hpp"
 #include "server/peer/peer_frame.hpp"
 
 namespace quorate {

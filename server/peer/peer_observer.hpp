@@ -1,7 +1,7 @@
 // Decides which processes may connect and is notified of their connections.
 #pragma once
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 #include "server/peer/peer_options.hpp"
 
 namespace quorate {

@@ -4,7 +4,7 @@
 #include <unordered_map>
 #include <utility>
 
-#include "common/json/json_writer.hpp"
+#include "base/json/json_writer.hpp"
 #include "server/http/accepted_media.hpp"
 #include "server/json/json_document.hpp"
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "common/json/json_value.hpp"
+#include "base/json/json_value.hpp"
 #include "server/http/http_message.hpp"
 #include "server/json/json_reader.hpp"
 #include "server/rows/row_layout.hpp"

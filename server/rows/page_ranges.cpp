@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/util/quoting.hpp"
+#include "base/util/quoting.hpp"
 
 namespace quorate {
 namespace {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/util/whole_number.hpp"
 #include "common/values/spelled_date.hpp"
-#include "core/util/whole_number.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/history_access.hpp"
 

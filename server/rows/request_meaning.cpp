@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "common/json/json_writer.hpp"
+#include "base/json/json_writer.hpp"
 #include "server/http/request_target.hpp"
 #include "server/rows/merge_patch.hpp"
 

@@ -4,8 +4,8 @@
 
 #include <optional>
 
-#include "common/json/json_value.hpp"
-#include "core/util/digest.hpp"
+#include "base/json/json_value.hpp"
+#include "base/util/digest.hpp"
 #include "server/http/http_message.hpp"
 
 namespace quorate {

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string>
 
-#include "common/json/json_value.hpp"
+#include "base/json/json_value.hpp"
 #include "core/cluster/database_info.hpp"
 #include "core/data/answers.hpp"
 #include "core/data/table_description.hpp"

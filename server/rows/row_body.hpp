@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
-#include "common/json/json_value.hpp"
+#include "base/json/json_value.hpp"
+#include "base/util/error.hpp"
 #include "common/values/column_conversion.hpp"
 #include "core/data/table_description.hpp"
-#include "core/util/error.hpp"
 #include "server/json/json_pointer.hpp"
 #include "server/rows/row_layout.hpp"
 #include "server/rows/row_precondition.hpp"

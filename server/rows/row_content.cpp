@@ -4,9 +4,9 @@
 #include <string_view>
 #include <utility>
 
-#include "core/data/bytes.hpp"
-#include "core/util/digest.hpp"
-#include "core/util/quoting.hpp"
+#include "base/data/bytes.hpp"
+#include "base/util/digest.hpp"
+#include "base/util/quoting.hpp"
 
 namespace quorate {
 

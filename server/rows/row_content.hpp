@@ -5,8 +5,8 @@
 
 #include <string>
 
+#include "base/sql/sql_words.hpp"
 #include "core/data/query.hpp"
-#include "core/sql/sql_words.hpp"
 #include "server/rows/row_layout.hpp"
 #include "server/rows/row_sql.hpp"
 

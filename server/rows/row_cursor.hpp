@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
-#include "core/data/value.hpp"
-#include "core/util/error.hpp"
+#include "base/data/value.hpp"
+#include "base/util/error.hpp"
 
 namespace quorate {
 

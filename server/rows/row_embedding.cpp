@@ -4,8 +4,8 @@
 #include <utility>
 #include <vector>
 
-#include "core/util/ascii.hpp"
-#include "core/util/quoting.hpp"
+#include "base/util/ascii.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/sqlite/values/affinity.hpp"
 
 namespace quorate {

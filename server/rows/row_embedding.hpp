@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 #include "server/rows/row_access.hpp"
 #include "server/rows/row_layout.hpp"
 #include "server/rows/sql_text.hpp"

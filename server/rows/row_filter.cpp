@@ -5,9 +5,9 @@
 #include <boost/algorithm/string/replace.hpp>
 #include <utility>
 
+#include "base/util/ascii.hpp"
+#include "base/util/quoting.hpp"
 #include "common/values/column_conversion.hpp"
-#include "core/util/ascii.hpp"
-#include "core/util/quoting.hpp"
 #include "server/rows/url_value.hpp"
 #include "server/rows/value_list.hpp"
 

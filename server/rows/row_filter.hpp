@@ -5,9 +5,9 @@
 #include <string_view>
 #include <vector>
 
-#include "core/data/value.hpp"
-#include "core/sql/sql_lexer.hpp"
-#include "core/util/error.hpp"
+#include "base/data/value.hpp"
+#include "base/sql/sql_lexer.hpp"
+#include "base/util/error.hpp"
 #include "server/rows/sql_text.hpp"
 
 namespace quorate {

@@ -6,8 +6,8 @@
 #include <cmath>
 #include <ranges>
 
-#include "common/json/base64.hpp"
-#include "core/util/percent_encoding.hpp"
+#include "base/json/base64.hpp"
+#include "base/util/percent_encoding.hpp"
 #include "server/http/request_target.hpp"
 #include "server/rows/url_value.hpp"
 

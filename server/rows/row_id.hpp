@@ -18,9 +18,9 @@
 #include <string_view>
 #include <utility>
 
+#include "base/data/value.hpp"
+#include "base/util/error.hpp"
 #include "core/data/table_description.hpp"
-#include "core/data/value.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <unordered_map>
 
-#include "core/util/percent_encoding.hpp"
+#include "base/util/percent_encoding.hpp"
 #include "server/json/json_document.hpp"
 #include "server/rows/row_content.hpp"
 #include "server/rows/row_cursor.hpp"

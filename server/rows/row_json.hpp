@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "common/json/json_writer.hpp"
+#include "base/json/json_writer.hpp"
 #include "core/data/query.hpp"
 #include "server/http/http_message.hpp"
 #include "server/rows/row_layout.hpp"

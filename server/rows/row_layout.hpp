@@ -8,10 +8,10 @@
 #include <string_view>
 #include <vector>
 
+#include "base/data/value.hpp"
+#include "base/sql/sql_lexer.hpp"
+#include "base/util/error.hpp"
 #include "core/data/table_description.hpp"
-#include "core/data/value.hpp"
-#include "core/sql/sql_lexer.hpp"
-#include "core/util/error.hpp"
 #include "server/rows/row_version.hpp"
 
 namespace quorate {

@@ -11,11 +11,11 @@
 #include <utility>
 #include <vector>
 
-#include "common/json/json_writer.hpp"
+#include "base/json/json_writer.hpp"
+#include "base/util/digest.hpp"
+#include "base/util/error.hpp"
 #include "core/cluster/cluster_config.hpp"
 #include "core/data/query.hpp"
-#include "core/util/digest.hpp"
-#include "core/util/error.hpp"
 #include "server/http/http_message.hpp"
 
 namespace quorate {

@@ -5,9 +5,9 @@
 #include <string_view>
 #include <vector>
 
+#include "base/util/error.hpp"
 #include "core/data/query.hpp"
 #include "core/data/table_description.hpp"
-#include "core/util/error.hpp"
 #include "server/rows/row_layout.hpp"
 
 namespace quorate {

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "base/util/error.hpp"
 #include "core/data/query.hpp"
-#include "core/util/error.hpp"
 #include "server/rows/row_access.hpp"
 #include "server/rows/row_embedding.hpp"
 #include "server/rows/row_filter.hpp"

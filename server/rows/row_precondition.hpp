@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "core/data/value.hpp"
-#include "core/util/error.hpp"
+#include "base/data/value.hpp"
+#include "base/util/error.hpp"
 #include "server/http/http_message.hpp"
 
 namespace quorate {

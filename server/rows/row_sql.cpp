@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
-#include "core/util/quoting.hpp"
+#include "base/util/quoting.hpp"
 #include "server/rows/kept_json.hpp"
 
 namespace quorate {

@@ -5,8 +5,8 @@
 #include <charconv>
 #include <cmath>
 
+#include "base/util/ascii.hpp"
 #include "common/values/column_kind.hpp"
-#include "core/util/ascii.hpp"
 
 namespace quorate {
 

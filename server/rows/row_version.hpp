@@ -4,9 +4,9 @@
 
 #include <string>
 
+#include "base/data/value.hpp"
+#include "base/sql/sql_lexer.hpp"
 #include "core/data/table_description.hpp"
-#include "core/data/value.hpp"
-#include "core/sql/sql_lexer.hpp"
 
 namespace quorate {
 

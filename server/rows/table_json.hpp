@@ -1,9 +1,9 @@
 // Converts tables to JSON, for GET /v1/tables and GET /v1/tables/{table}.
 #pragma once
 
-#include "common/json/json_tree.hpp"
+#include "base/json/json_tree.hpp"
+#include "base/sql/sql_lexer.hpp"
 #include "core/data/table_description.hpp"
-#include "core/sql/sql_lexer.hpp"
 
 namespace quorate {
 

@@ -3,7 +3,7 @@
 #include <cmath>
 #include <string>
 
-#include "core/util/whole_number.hpp"
+#include "base/util/whole_number.hpp"
 #include "engines/sqlite/values/affinity.hpp"
 #include "engines/sqlite/values/conversions.hpp"
 

@@ -6,7 +6,7 @@
 #include <optional>
 #include <string_view>
 
-#include "core/data/value.hpp"
+#include "base/data/value.hpp"
 
 namespace quorate {
 

@@ -3,7 +3,7 @@
 #include <string>
 #include <utility>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 #include "server/rows/url_value.hpp"
 
 namespace quorate {

@@ -2,9 +2,9 @@
 #include <ranges>
 #include <utility>
 
+#include "base/util/random_number.hpp"
+#include "base/util/unix_time.hpp"
 #include "common/dumps/dump_survey.hpp"
-#include "core/util/random_number.hpp"
-#include "core/util/unix_time.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/idempotency_header.hpp"
 #include "server/api/query/query_json.hpp"

@@ -5,9 +5,9 @@
 #include <cstdint>
 #include <optional>
 
-#include "core/sql/sql_lexer.hpp"
-#include "core/util/hex.hpp"
-#include "core/util/quoting.hpp"
+#include "base/sql/sql_lexer.hpp"
+#include "base/util/hex.hpp"
+#include "base/util/quoting.hpp"
 
 namespace quorate {
 namespace {

@@ -9,8 +9,8 @@
 #include <string>
 #include <string_view>
 
-#include "core/storage/file.hpp"
-#include "core/util/running_digest.hpp"
+#include "base/files/file.hpp"
+#include "base/util/running_digest.hpp"
 
 namespace quorate {
 

@@ -2,8 +2,8 @@
 
 #include <utility>
 
+#include "base/util/random_number.hpp"
 #include "common/dumps/dump_survey.hpp"
-#include "core/util/random_number.hpp"
 #include "server/api/handler_tools.hpp"
 
 namespace quorate {

@@ -7,7 +7,7 @@
 
 #include "core/data/transaction.hpp"
 
-#include "core/util/error_reason.hpp"
+#include "base/util/error_reason.hpp"
 
 namespace quorate {
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <optional>
 
+#include "base/sql/sql_lexer.hpp"
+#include "base/util/quoting.hpp"
 #include "common/dumps/carriage_returns.hpp"
-#include "core/sql/sql_lexer.hpp"
-#include "core/util/quoting.hpp"
 
 namespace quorate {
 namespace {

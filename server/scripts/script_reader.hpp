@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
+#include "base/sql/sql_words.hpp"
 #include "common/dumps/dump_plan.hpp"
 #include "common/dumps/dumped_statement.hpp"
-#include "core/sql/sql_words.hpp"
 #include "server/scripts/joined_inserts.hpp"
 #include "server/scripts/script_part.hpp"
 

@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-#include "core/text/text_decoder.hpp"
+#include "base/text/text_decoder.hpp"
 #include "server/http/http_message.hpp"
 
 namespace quorate {

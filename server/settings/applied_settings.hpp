@@ -11,8 +11,8 @@
 #include <optional>
 #include <vector>
 
+#include "base/util/error.hpp"
 #include "config/setting_scopes.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

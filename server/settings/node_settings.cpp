@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "common/secrets/secrets.hpp"
-#include "core/util/waiting.hpp"
+#include "base/secrets/secrets.hpp"
+#include "base/util/waiting.hpp"
 #include "server/access/key_source.hpp"
 #include "server/backup/format/backup_catalog.hpp"
 

@@ -2,11 +2,11 @@
 
 #include <mutex>
 
-#include "common/secrets/secrets.hpp"
-#include "common/secrets/small_files.hpp"
-#include "core/storage/durable_directories.hpp"
-#include "core/storage/file.hpp"
-#include "core/text/text_file.hpp"
+#include "base/files/durable_directories.hpp"
+#include "base/files/file.hpp"
+#include "base/files/small_files.hpp"
+#include "base/secrets/secrets.hpp"
+#include "base/text/text_file.hpp"
 
 namespace quorate {
 namespace {

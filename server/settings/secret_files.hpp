@@ -12,8 +12,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/util/error.hpp"
 #include "core/cluster/cluster_config.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -1,6 +1,6 @@
 #include "server/settings/setting_notes.hpp"
 
-#include "core/data/bytes.hpp"
+#include "base/data/bytes.hpp"
 
 namespace quorate {
 namespace {

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "core/storage/file.hpp"
-#include "core/util/random_number.hpp"
-#include "core/util/waiting.hpp"
+#include "base/files/file.hpp"
+#include "base/util/random_number.hpp"
+#include "base/util/waiting.hpp"
 #include "server/backup/stores/directory_id.hpp"
 
 namespace quorate {

@@ -6,7 +6,7 @@
 #include <future>
 #include <thread>
 
-#include "core/util/waiting.hpp"
+#include "base/util/waiting.hpp"
 #include "server/settings/applied_settings.hpp"
 #include "server/settings/setting_peers.hpp"
 

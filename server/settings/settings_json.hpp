@@ -1,7 +1,7 @@
 // Settings as the API shows them.
 #pragma once
 
-#include "common/json/json_tree.hpp"
+#include "base/json/json_tree.hpp"
 #include "server/settings/settings_status.hpp"
 
 namespace quorate {

@@ -5,8 +5,8 @@
 
 #include <new>
 
-#include "common/http/http_fetch.hpp"
-#include "common/json/json_tree.hpp"
+#include "base/http/http_fetch.hpp"
+#include "base/json/json_tree.hpp"
 
 namespace quorate {
 namespace {

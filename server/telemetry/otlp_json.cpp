@@ -4,7 +4,7 @@
 #include <chrono>
 #include <utility>
 
-#include "common/json/json_tree.hpp"
+#include "base/json/json_tree.hpp"
 
 namespace quorate {
 namespace {

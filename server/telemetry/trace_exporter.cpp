@@ -6,10 +6,10 @@
 #include <iterator>
 #include <utility>
 
-#include "core/util/backoff.hpp"
-#include "core/util/random_number.hpp"
-#include "core/util/version.hpp"
-#include "core/util/waiting.hpp"
+#include "base/util/backoff.hpp"
+#include "base/util/random_number.hpp"
+#include "base/util/version.hpp"
+#include "base/util/waiting.hpp"
 #include "server/http/url_text.hpp"
 #include "server/telemetry/otlp_client.hpp"
 #include "server/telemetry/otlp_json.hpp"

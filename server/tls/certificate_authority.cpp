@@ -13,9 +13,9 @@
 #include <memory>
 #include <span>
 
-#include "core/text/text_file.hpp"
-#include "core/util/ascii.hpp"
-#include "core/util/hex.hpp"
+#include "base/text/text_file.hpp"
+#include "base/util/ascii.hpp"
+#include "base/util/hex.hpp"
 
 namespace quorate {
 namespace {

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 
 struct x509_st;
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <ctime>
 
-#include "common/secrets/small_files.hpp"
-#include "core/util/waiting.hpp"
+#include "base/files/small_files.hpp"
+#include "base/util/waiting.hpp"
 
 namespace quorate {
 namespace {

@@ -1,7 +1,7 @@
 #include "server/tls/certificates.hpp"
 
-#include "common/secrets/small_files.hpp"
-#include "core/storage/durable_directories.hpp"
+#include "base/files/durable_directories.hpp"
+#include "base/files/small_files.hpp"
 
 namespace quorate {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 #include "server/tls/certificate_authority.hpp"
 
 namespace quorate {

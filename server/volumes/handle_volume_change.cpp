@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/json/json_tree.hpp"
-#include "core/util/error_reason.hpp"
+#include "base/json/json_tree.hpp"
+#include "base/util/error_reason.hpp"
 #include "server/api/admin/database_arguments.hpp"
 #include "server/api/mount_list.hpp"
 #include "server/mounts/mount_requests.hpp"

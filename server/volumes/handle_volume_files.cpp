@@ -4,7 +4,7 @@
 #include <ranges>
 #include <utility>
 
-#include "common/json/json_tree.hpp"
+#include "base/json/json_tree.hpp"
 #include "common/volumes/escaped_name.hpp"
 #include "server/api/admin/database_arguments.hpp"
 #include "server/api/handler_tools.hpp"

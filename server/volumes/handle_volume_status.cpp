@@ -3,8 +3,8 @@
 #include <map>
 #include <utility>
 
+#include "base/json/json_tree.hpp"
 #include "common/json/application_json.hpp"
-#include "common/json/json_tree.hpp"
 #include "core/volumes/volume_results.hpp"
 #include "server/api/admin/cluster_json.hpp"
 #include "server/api/handler_tools.hpp"

@@ -5,8 +5,8 @@
 #include <boost/asio/ip/host_name.hpp>
 #include <tuple>
 
-#include "core/util/error_reason.hpp"
-#include "core/util/random_number.hpp"
+#include "base/util/error_reason.hpp"
+#include "base/util/random_number.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/mount_list.hpp"
 #include "server/http/async_waiting.hpp"

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <tuple>
 
+#include "base/util/error_reason.hpp"
 #include "core/commands/command.hpp"
 #include "core/pages/page_query.hpp"
-#include "core/util/error_reason.hpp"
 #include "core/volumes/volume_rules.hpp"
 #include "server/api/database_description.hpp"
 #include "server/api/handler_tools.hpp"

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "core/util/error_reason.hpp"
+#include "base/util/error_reason.hpp"
 #include "engines/sqlite/volumes/volume_schema.hpp"
 #include "server/api/admin/base_installation.hpp"
 #include "server/api/admin/database_creation.hpp"

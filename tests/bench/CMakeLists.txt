@@ -41,7 +41,6 @@ add_library(bench_kit STATIC
   running_server.cpp
   competitors/peer_target.cpp
   competitors/key_value.cpp
-  ${PROJECT_SOURCE_DIR}/common/json/base64.cpp
   ${PROJECT_SOURCE_DIR}/server/tls/certificate_authority.cpp
   ${PROJECT_SOURCE_DIR}/server/tls/received_bytes.cpp
   ${PROJECT_SOURCE_DIR}/server/tls/tls_context.cpp

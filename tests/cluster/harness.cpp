@@ -9,7 +9,7 @@
 #include <future>
 #include <thread>
 
-#include "core/util/waiting.hpp"
+#include "base/util/waiting.hpp"
 #include "tests/idle_clock.hpp"
 
 namespace quorate {

@@ -1,9 +1,9 @@
-// What the next release could look like to this one: it replaces core/util/version.cpp and
+// What the next release could look like to this one: it replaces base/util/version.cpp and
 // core/wire/wire_codec.cpp in a server that is otherwise the same. It also knows another format of
 // messages, which nobody else can read.
+#include "base/util/version.hpp"
 #include "core/cluster/accounts.hpp"
 #include "core/consensus/message_bounds.hpp"
-#include "core/util/version.hpp"
 #include "core/wire/wire_codec.hpp"
 #include "core/wire/wire_fields.hpp"
 

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
+#include "base/util/persistent_map.hpp"
 #include "core/storage/prepared_batch.hpp"
-#include "core/util/persistent_map.hpp"
 #include "engines/memory/memory_engine.hpp"
 #include "tests/contract/support.hpp"
 

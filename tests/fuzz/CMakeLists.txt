@@ -10,10 +10,10 @@ set(codec
   ${PROJECT_SOURCE_DIR}/core/cluster/accounts.cpp
   ${PROJECT_SOURCE_DIR}/core/cluster/cluster_settings.cpp
   ${PROJECT_SOURCE_DIR}/core/cluster/database_info.cpp
-  ${PROJECT_SOURCE_DIR}/core/util/error.cpp
+  ${PROJECT_SOURCE_DIR}/base/util/error.cpp
   ${PROJECT_SOURCE_DIR}/core/cluster/membership.cpp
-  ${PROJECT_SOURCE_DIR}/core/data/parameter_rows.cpp
-  ${PROJECT_SOURCE_DIR}/core/data/value_bytes.cpp
+  ${PROJECT_SOURCE_DIR}/base/data/parameter_rows.cpp
+  ${PROJECT_SOURCE_DIR}/base/data/value_bytes.cpp
   ${PROJECT_SOURCE_DIR}/core/consensus/message_bounds.cpp
   ${PROJECT_SOURCE_DIR}/core/history/history_settings.cpp
   ${PROJECT_SOURCE_DIR}/core/pages/page_list.cpp
@@ -32,9 +32,9 @@ set(catalog
   ${PROJECT_SOURCE_DIR}/core/catalog/catalog.cpp
   ${PROJECT_SOURCE_DIR}/core/catalog/catalog_file.cpp
   ${PROJECT_SOURCE_DIR}/core/catalog/cluster_record.cpp
-  ${PROJECT_SOURCE_DIR}/core/util/digest.cpp
-  ${PROJECT_SOURCE_DIR}/core/util/error_reason.cpp
-  ${PROJECT_SOURCE_DIR}/core/util/hex.cpp
+  ${PROJECT_SOURCE_DIR}/base/util/digest.cpp
+  ${PROJECT_SOURCE_DIR}/base/util/error_reason.cpp
+  ${PROJECT_SOURCE_DIR}/base/util/hex.cpp
   ${PROJECT_SOURCE_DIR}/core/wire/batch_codec.cpp
   ${PROJECT_SOURCE_DIR}/core/wire/result_codec.cpp
 )
@@ -43,15 +43,15 @@ set(log
   ${PROJECT_SOURCE_DIR}/core/runtime/contention.cpp
   ${PROJECT_SOURCE_DIR}/core/runtime/thread_executor.cpp
   ${PROJECT_SOURCE_DIR}/core/storage/background_close.cpp
-  ${PROJECT_SOURCE_DIR}/core/storage/directory_lock.cpp
-  ${PROJECT_SOURCE_DIR}/core/storage/durable_directories.cpp
-  ${PROJECT_SOURCE_DIR}/core/storage/file.cpp
+  ${PROJECT_SOURCE_DIR}/base/files/directory_lock.cpp
+  ${PROJECT_SOURCE_DIR}/base/files/durable_directories.cpp
+  ${PROJECT_SOURCE_DIR}/base/files/file.cpp
   ${PROJECT_SOURCE_DIR}/core/storage/file_log_store.cpp
   ${PROJECT_SOURCE_DIR}/core/storage/log_segments.cpp
   ${PROJECT_SOURCE_DIR}/core/storage/segment_guard.cpp
   ${PROJECT_SOURCE_DIR}/core/storage/space_ledger.cpp
   ${PROJECT_SOURCE_DIR}/core/storage/space_reserve.cpp
-  ${PROJECT_SOURCE_DIR}/core/storage/system_disk.cpp
+  ${PROJECT_SOURCE_DIR}/base/files/system_disk.cpp
   ${PROJECT_SOURCE_DIR}/tests/sim/sim_disk.cpp
 )
 set(sanitizers address,undefined)

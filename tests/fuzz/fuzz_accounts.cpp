@@ -4,10 +4,10 @@
 #include <cstdint>
 #include <cstdlib>
 
+#include "base/data/bytes.hpp"
+#include "base/util/digest.hpp"
 #include "core/catalog/catalog_file.hpp"
 #include "core/cluster/accounts.hpp"
-#include "core/data/bytes.hpp"
-#include "core/util/digest.hpp"
 #include "tests/fuzz/record_form.hpp"
 #include "tests/sim/sim_disk.hpp"
 

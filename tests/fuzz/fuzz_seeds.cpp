@@ -5,9 +5,9 @@
 #include <fstream>
 #include <iostream>
 
+#include "base/data/bytes.hpp"
 #include "core/catalog/catalog_file.hpp"
 #include "core/cluster/accounts.hpp"
-#include "core/data/bytes.hpp"
 #include "core/storage/file_log_store.hpp"
 #include "core/wire/chunk_compression.hpp"
 #include "core/wire/wire_codec.hpp"

@@ -6,7 +6,7 @@
 #include <random>
 #include <string>
 
-#include "core/util/error_reason.hpp"
+#include "base/util/error_reason.hpp"
 #include "engines/sqlite/pages/layout/checksums.hpp"
 #include "engines/sqlite/pages/layout/recent_pages.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <SQLiteCpp/Database.h>
 
-#include "core/util/error_reason.hpp"
+#include "base/util/error_reason.hpp"
 #include "engines/sqlite/pages/files/page_file.hpp"
 
 namespace quorate::mount {

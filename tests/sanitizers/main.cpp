@@ -10,14 +10,14 @@
 #include <iostream>
 #include <string_view>
 
+#include "base/process/escaped_output.hpp"
+#include "base/process/logging.hpp"
 #include "clients/child/command_keeper.hpp"
 #include "clients/mount/helper_job.hpp"
 #include "clients/mount/mount_command.hpp"
 #include "clients/volume/cli/run_command.hpp"
 #include "clients/volume/cli/volume_commands.hpp"
 #include "clients/volume/kernel/file_helper.hpp"
-#include "common/process/escaped_output.hpp"
-#include "common/process/logging.hpp"
 #include "engines/registry.hpp"
 #include "server/cli/cli.hpp"
 #include "tests/sanitizers/faults.hpp"

@@ -11,7 +11,7 @@
 #include <optional>
 #include <string>
 
-#include "core/storage/disk.hpp"
+#include "base/files/disk.hpp"
 #include "tests/sim/scheduler.hpp"
 
 namespace quorate::sim {

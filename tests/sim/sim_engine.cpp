@@ -1,6 +1,6 @@
 #include "tests/sim/sim_engine.hpp"
 
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
 #include "engines/memory/memory_file.hpp"
 
 namespace quorate::sim {

@@ -10,7 +10,7 @@ from tests.harness.commands import run
 from tests.harness.paths import BINARY, ROOT
 
 SOURCE = """
-#include "core/util/checked_mutex.hpp"
+#include "base/util/checked_mutex.hpp"
 using namespace quorate;
 struct Counter {{
   void add() REQUIRES(mutex) {{ ++count; }}

@@ -9,12 +9,12 @@ import pytest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 GOOD = {
-    "core/util/error.hpp": ["<string>", "<boost/json.hpp>"],
-    "core/data/value.hpp": ['"core/util/error.hpp"'],
-    "core/data/value.cpp": ['"core/data/value.hpp"'],
-    "core/node/node.hpp": ['"core/data/value.hpp"', '"core/util/error.hpp"'],
-    "engines/registry.hpp": ['"engines/memory/engine.hpp"', '"core/data/value.hpp"'],
-    "config/settings.hpp": ['"core/util/error.hpp"'],
+    "base/util/error.hpp": ["<string>", "<boost/json.hpp>"],
+    "base/data/value.hpp": ['"base/util/error.hpp"'],
+    "base/data/value.cpp": ['"base/data/value.hpp"'],
+    "core/node/node.hpp": ['"base/data/value.hpp"', '"base/util/error.hpp"'],
+    "engines/registry.hpp": ['"engines/memory/engine.hpp"', '"base/data/value.hpp"'],
+    "config/settings.hpp": ['"base/util/error.hpp"'],
     "server/main.cpp": ['"config/settings.hpp"', '"engines/registry.hpp"', "<boost/asio.hpp>"],
     "server/cli/cli.cpp": ['"clients/cli/sql.hpp"', '"common/csv/reader.hpp"'],
     "server/history/versions.cpp": ['"server/rows/row.hpp"', '"server/api/router.hpp"'],
@@ -53,6 +53,8 @@ def test_a_directory_and_its_subdirectory_can_form_a_cycle(tmp_path):
 @pytest.mark.parametrize("file, header, finding", [
     ("core/new.cpp", '"engines/registry.hpp"', "core/ must not include engines/"),
     ("core/new.cpp", "<config/settings.hpp>", "core/ must not include config/"),
+    ("base/util/new.cpp", '"core/node/node.hpp"', "base/ must not include core/"),
+    ("core/new.cpp", '"base/http/fetch.hpp"', "core/ must not include base/http/"),
     ("core/new.cpp", '"../server/api.hpp"', "by its path from the top"),
     ("engines/new/new.hpp", '"config/settings.hpp"', "engines/ must not include config/"),
     ("engines/new/new.hpp", '"server/api.hpp"', "engines/ must not include server/"),

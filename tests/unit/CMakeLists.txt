@@ -9,4 +9,5 @@ add_test(NAME unit_tests COMMAND unit_tests)
 set_tests_properties(unit_tests PROPERTIES TIMEOUT 600)
 target_compile_options(unit_tests PRIVATE ${OPTIONS_OF_COLD})
 compile_together(unit_tests
-  COLD "core/(catalog|cluster|consensus|sql|storage|text|util|writing/commit_queue_test)|server/json" "core/wire|server/http" server/peer)
+  COLD "base/(files|sql|text|util)" "core/(catalog|cluster|consensus|storage|writing/commit_queue_test)|server/json"
+       "core/wire|server/http" server/peer)

@@ -10,13 +10,13 @@
 #include <map>
 #include <memory>
 
+#include "base/secrets/secrets.hpp"
+#include "base/util/ascii.hpp"
 #include "clients/cli/terminal/text_table.hpp"
 #include "clients/cpp/client_command.hpp"
 #include "clients/cpp/database_choice.hpp"
 #include "clients/cpp/duration_option.hpp"
-#include "common/secrets/secrets.hpp"
 #include "core/cluster/database_info.hpp"
-#include "core/util/ascii.hpp"
 
 namespace quorate {
 namespace {

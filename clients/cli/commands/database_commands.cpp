@@ -13,6 +13,8 @@
 #include <string_view>
 #include <utility>
 
+#include "base/files/file.hpp"
+#include "base/util/error_reason.hpp"
 #include "clients/cli/commands/database_requests.hpp"
 #include "clients/cli/commands/diff_commands.hpp"
 #include "clients/cli/shell/printing/result_printer.hpp"
@@ -25,8 +27,6 @@
 #include "clients/cpp/import_copy.hpp"
 #include "config/setting_values.hpp"
 #include "core/cluster/database_info.hpp"
-#include "core/storage/file.hpp"
-#include "core/util/error_reason.hpp"
 
 namespace quorate {
 namespace {

@@ -4,9 +4,9 @@
 #include <iostream>
 #include <utility>
 
+#include "base/text/line_ends.hpp"
 #include "clients/cli/terminal/text_table.hpp"
 #include "config/setting_values.hpp"
-#include "core/text/line_ends.hpp"
 
 namespace quorate {
 

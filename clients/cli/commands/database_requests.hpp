@@ -4,8 +4,8 @@
 #include <chrono>
 #include <string>
 
-#include "common/json/json_tree.hpp"
-#include "core/util/error.hpp"
+#include "base/json/json_tree.hpp"
+#include "base/util/error.hpp"
 
 namespace quorate {
 

@@ -5,11 +5,11 @@
 #include <algorithm>
 #include <iostream>
 
+#include "base/process/escaped_output.hpp"
+#include "base/util/ascii.hpp"
 #include "clients/cli/shell/printing/sql_literal.hpp"
 #include "clients/cli/terminal/rounded_size.hpp"
 #include "clients/cli/terminal/text_table.hpp"
-#include "common/process/escaped_output.hpp"
-#include "core/util/ascii.hpp"
 
 namespace quorate {
 namespace {

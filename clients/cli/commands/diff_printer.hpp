@@ -7,8 +7,8 @@
 #include <optional>
 #include <string>
 
+#include "base/json/json_tree.hpp"
 #include "clients/cli/terminal/progress.hpp"
-#include "common/json/json_tree.hpp"
 
 namespace quorate {
 

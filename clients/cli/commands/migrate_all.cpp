@@ -14,12 +14,12 @@
 #include <thread>
 #include <utility>
 
+#include "base/util/error_reason.hpp"
 #include "clients/cli/terminal/progress.hpp"
 #include "clients/cli/terminal/text_table.hpp"
 #include "clients/cpp/client_command.hpp"
 #include "clients/cpp/database_list.hpp"
 #include "core/cluster/database_info.hpp"
-#include "core/util/error_reason.hpp"
 
 namespace quorate {
 namespace {

@@ -6,12 +6,12 @@
 #include <iostream>
 #include <vector>
 
+#include "base/text/text_decoder.hpp"
 #include "clients/cli/commands/migrate_all.hpp"
 #include "clients/cli/migrations/migration_layouts.hpp"
 #include "clients/cli/migrations/migration_plan.hpp"
 #include "clients/cli/terminal/text_table.hpp"
 #include "clients/cpp/client_command.hpp"
-#include "core/text/text_decoder.hpp"
 
 namespace quorate {
 namespace {

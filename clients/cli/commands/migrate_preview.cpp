@@ -4,8 +4,8 @@
 #include <optional>
 #include <set>
 
+#include "base/util/error_reason.hpp"
 #include "clients/cli/terminal/text_table.hpp"
-#include "core/util/error_reason.hpp"
 
 namespace quorate {
 namespace {

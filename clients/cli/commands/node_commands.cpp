@@ -6,12 +6,12 @@
 #include <cstdlib>
 #include <iostream>
 
+#include "base/util/waiting.hpp"
 #include "clients/cli/status/cluster_table.hpp"
 #include "clients/cli/terminal/terminal.hpp"
 #include "clients/cli/terminal/text_table.hpp"
 #include "clients/cpp/client_command.hpp"
 #include "clients/cpp/duration_option.hpp"
-#include "core/util/waiting.hpp"
 
 namespace quorate {
 namespace {

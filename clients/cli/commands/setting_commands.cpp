@@ -5,11 +5,11 @@
 #include <cstdlib>
 #include <iostream>
 
+#include "base/text/text_file.hpp"
 #include "clients/cli/terminal/terminal.hpp"
 #include "clients/cli/terminal/text_table.hpp"
 #include "clients/cpp/client_command.hpp"
 #include "config/setting_scopes.hpp"
-#include "core/text/text_file.hpp"
 
 namespace quorate {
 namespace {

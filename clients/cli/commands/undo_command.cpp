@@ -4,11 +4,11 @@
 #include <cstdlib>
 #include <iostream>
 
+#include "base/util/error_reason.hpp"
 #include "clients/cli/commands/database_requests.hpp"
 #include "clients/cli/commands/undo_preview.hpp"
 #include "clients/cli/commands/undo_target.hpp"
 #include "clients/cli/terminal/text_table.hpp"
-#include "core/util/error_reason.hpp"
 
 namespace quorate {
 namespace {

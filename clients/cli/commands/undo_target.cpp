@@ -5,9 +5,9 @@
 #include <cstdint>
 #include <optional>
 
+#include "base/util/whole_number.hpp"
 #include "clients/cli/commands/undo_preview.hpp"
 #include "clients/cli/terminal/text_table.hpp"
-#include "core/util/whole_number.hpp"
 
 namespace quorate {
 namespace {

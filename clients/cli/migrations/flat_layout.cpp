@@ -1,13 +1,13 @@
 // Directories with one file, or one pair of files, for each migration.
 #include <algorithm>
 
+#include "base/text/line_ends.hpp"
+#include "base/util/ascii.hpp"
 #include "clients/cli/migrations/migration_layouts.hpp"
 #include "clients/cli/migrations/migration_names.hpp"
 #include "clients/cli/migrations/migration_text.hpp"
 #include "clients/cli/migrations/migration_versions.hpp"
 #include "clients/cli/migrations/migration_words.hpp"
-#include "core/text/line_ends.hpp"
-#include "core/util/ascii.hpp"
 
 namespace quorate {
 namespace {

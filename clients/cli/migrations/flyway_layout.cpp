@@ -4,10 +4,10 @@
 #include <optional>
 #include <tuple>
 
+#include "base/util/ascii.hpp"
 #include "clients/cli/migrations/migration_layouts.hpp"
 #include "clients/cli/migrations/migration_names.hpp"
 #include "clients/cli/migrations/migration_versions.hpp"
-#include "core/util/ascii.hpp"
 
 namespace quorate {
 namespace {

@@ -4,10 +4,10 @@
 #include <array>
 #include <map>
 
+#include "base/util/ascii.hpp"
+#include "base/util/quoting.hpp"
 #include "clients/cli/migrations/migration_files.hpp"
 #include "clients/cli/migrations/migration_versions.hpp"
-#include "core/util/ascii.hpp"
-#include "core/util/quoting.hpp"
 
 namespace quorate {
 namespace {

@@ -4,9 +4,9 @@
 #include <set>
 #include <string>
 
+#include "base/sql/sql_lexer.hpp"
 #include "clients/cli/migrations/migration.hpp"
 #include "clients/cpp/api_client.hpp"
-#include "core/sql/sql_lexer.hpp"
 
 namespace quorate {
 

@@ -1,9 +1,9 @@
 // Drizzle's journal lists the migrations in their order, each with the time when it was made.
 #include <algorithm>
 
+#include "base/json/json_tree.hpp"
+#include "base/text/text_file.hpp"
 #include "clients/cli/migrations/migration_layouts.hpp"
-#include "common/json/json_tree.hpp"
-#include "core/text/text_file.hpp"
 
 namespace quorate {
 namespace {

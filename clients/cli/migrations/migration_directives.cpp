@@ -4,8 +4,8 @@
 #include <sstream>
 #include <string>
 
+#include "base/util/ascii.hpp"
 #include "clients/cli/migrations/migration_words.hpp"
-#include "core/util/ascii.hpp"
 
 namespace quorate {
 namespace {

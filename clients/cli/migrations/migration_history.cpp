@@ -5,10 +5,10 @@
 #include <set>
 #include <span>
 
+#include "base/util/ascii.hpp"
+#include "base/util/quoting.hpp"
 #include "clients/cli/migrations/foreign_history.hpp"
 #include "clients/cli/migrations/migration_versions.hpp"
-#include "core/util/ascii.hpp"
-#include "core/util/quoting.hpp"
 
 namespace quorate {
 namespace {

@@ -5,8 +5,8 @@
 #include <ranges>
 #include <string_view>
 
+#include "base/util/ascii.hpp"
 #include "clients/cli/migrations/migration_words.hpp"
-#include "core/util/ascii.hpp"
 
 namespace quorate {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 
 namespace quorate {
 

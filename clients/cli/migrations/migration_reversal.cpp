@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
+#include "base/sql/sql_words.hpp"
+#include "base/util/quoting.hpp"
 #include "clients/cli/migrations/migration_words.hpp"
-#include "core/sql/sql_words.hpp"
-#include "core/util/quoting.hpp"
 
 namespace quorate {
 namespace {

@@ -5,7 +5,7 @@
 #include <optional>
 #include <string_view>
 
-#include "core/sql/sql_lexer.hpp"
+#include "base/sql/sql_lexer.hpp"
 
 namespace quorate {
 

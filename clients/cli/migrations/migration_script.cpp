@@ -4,10 +4,10 @@
 #include <array>
 #include <set>
 
+#include "base/text/line_ends.hpp"
+#include "base/util/quoting.hpp"
 #include "clients/cli/migrations/migration_directives.hpp"
 #include "clients/cli/migrations/migration_sections.hpp"
-#include "core/text/line_ends.hpp"
-#include "core/util/quoting.hpp"
 
 namespace quorate {
 namespace {

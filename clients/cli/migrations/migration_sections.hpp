@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
-#include "core/sql/sql_lexer.hpp"
-#include "core/util/error.hpp"
+#include "base/sql/sql_lexer.hpp"
+#include "base/util/error.hpp"
 
 namespace quorate {
 

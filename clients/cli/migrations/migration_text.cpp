@@ -5,12 +5,12 @@
 #include <array>
 #include <boost/crc.hpp>
 
+#include "base/json/base64.hpp"
+#include "base/text/line_ends.hpp"
+#include "base/text/text_decoder.hpp"
+#include "base/util/digest.hpp"
+#include "base/util/hex.hpp"
 #include "clients/cli/migrations/migration_files.hpp"
-#include "common/json/base64.hpp"
-#include "core/text/line_ends.hpp"
-#include "core/text/text_decoder.hpp"
-#include "core/util/digest.hpp"
-#include "core/util/hex.hpp"
 #include "engines/common/value_digest.hpp"
 
 namespace quorate {

@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/sql/sql_lexer.hpp"
 #include "clients/cli/migrations/migration.hpp"
-#include "core/sql/sql_lexer.hpp"
 
 namespace quorate {
 

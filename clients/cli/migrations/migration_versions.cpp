@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 
 namespace quorate {
 namespace {

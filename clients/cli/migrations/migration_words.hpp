@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 
 namespace quorate {
 

@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <ctime>
 
+#include "base/util/ascii.hpp"
 #include "clients/cli/migrations/migration_layouts.hpp"
 #include "clients/cli/migrations/migration_names.hpp"
-#include "core/util/ascii.hpp"
 
 namespace quorate {
 namespace {

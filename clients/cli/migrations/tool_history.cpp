@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "base/util/ascii.hpp"
 #include "clients/cli/migrations/migration_versions.hpp"
-#include "core/util/ascii.hpp"
 
 namespace quorate {
 namespace {

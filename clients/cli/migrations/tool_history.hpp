@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "base/json/json_tree.hpp"
 #include "clients/cli/migrations/migration.hpp"
 #include "clients/cli/migrations/migration_text.hpp"
-#include "common/json/json_tree.hpp"
 
 namespace quorate {
 

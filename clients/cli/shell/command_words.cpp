@@ -3,7 +3,7 @@
 #include <iomanip>
 #include <sstream>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 
 namespace quorate {
 

@@ -9,6 +9,7 @@
 #include <iostream>
 #include <span>
 
+#include "base/util/whole_number.hpp"
 #include "clients/cli/shell/command_words.hpp"
 #include "clients/cli/shell/files/database_dump.hpp"
 #include "clients/cli/shell/import_command.hpp"
@@ -16,7 +17,6 @@
 #include "clients/cli/shell/session/query_printing.hpp"
 #include "clients/cli/shell/shell_input.hpp"
 #include "clients/cli/status/cluster_table.hpp"
-#include "core/util/whole_number.hpp"
 
 namespace quorate {
 namespace {

@@ -3,9 +3,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/text/text_file.hpp"
 #include "clients/cli/shell/files/dump_input.hpp"
 #include "clients/cpp/client_command.hpp"
-#include "core/text/text_file.hpp"
 
 namespace quorate {
 namespace {

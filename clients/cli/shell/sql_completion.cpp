@@ -4,8 +4,8 @@
 #include <array>
 #include <set>
 
+#include "base/util/ascii.hpp"
 #include "clients/cli/shell/shell_commands.hpp"
-#include "core/util/ascii.hpp"
 
 namespace quorate {
 namespace {

@@ -3,8 +3,8 @@
 #include <iostream>
 #include <utility>
 
+#include "base/text/utf8.hpp"
 #include "clients/cli/shell/shell_commands.hpp"
-#include "core/text/utf8.hpp"
 
 namespace quorate {
 namespace {

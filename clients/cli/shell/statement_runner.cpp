@@ -5,11 +5,11 @@
 #include <iostream>
 #include <utility>
 
+#include "base/util/error_reason.hpp"
 #include "clients/cli/shell/files/dump_input.hpp"
 #include "clients/cli/shell/session/destruction_question.hpp"
 #include "clients/cli/shell/session/query_printing.hpp"
 #include "clients/cli/terminal/terminal.hpp"
-#include "core/util/error_reason.hpp"
 
 namespace quorate {
 namespace {

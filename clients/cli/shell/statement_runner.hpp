@@ -6,8 +6,8 @@
 #include <optional>
 #include <string>
 
+#include "base/sql/sql_words.hpp"
 #include "clients/cli/shell/session/shell_session.hpp"
-#include "core/sql/sql_words.hpp"
 
 namespace quorate {
 

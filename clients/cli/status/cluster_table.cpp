@@ -7,14 +7,14 @@
 #include <iostream>
 #include <thread>
 
+#include "base/process/escaped_output.hpp"
+#include "base/util/waiting.hpp"
 #include "clients/cli/status/mount_table.hpp"
 #include "clients/cli/status/volume_table.hpp"
 #include "clients/cli/terminal/terminal.hpp"
 #include "clients/cli/terminal/text_table.hpp"
 #include "clients/cpp/client_command.hpp"
 #include "clients/cpp/duration_option.hpp"
-#include "common/process/escaped_output.hpp"
-#include "core/util/waiting.hpp"
 
 namespace quorate {
 namespace {

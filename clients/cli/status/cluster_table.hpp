@@ -5,7 +5,7 @@
 #include <functional>
 #include <string>
 
-#include "common/json/json_tree.hpp"
+#include "base/json/json_tree.hpp"
 
 namespace CLI {
 class App;

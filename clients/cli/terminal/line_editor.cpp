@@ -13,9 +13,9 @@
 #include <iostream>
 #include <utility>
 
+#include "base/util/ascii.hpp"
 #include "clients/cli/terminal/terminal.hpp"
 #include "clients/cli/terminal/text_table.hpp"
-#include "core/util/ascii.hpp"
 
 namespace quorate {
 namespace {

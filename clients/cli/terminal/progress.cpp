@@ -6,7 +6,7 @@
 #include <iostream>
 #include <utility>
 
-#include "common/process/escaped_output.hpp"
+#include "base/process/escaped_output.hpp"
 
 namespace quorate {
 namespace {

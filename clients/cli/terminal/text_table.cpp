@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <numeric>
 
-#include "common/process/escaped_output.hpp"
+#include "base/process/escaped_output.hpp"
 
 namespace quorate {
 namespace {

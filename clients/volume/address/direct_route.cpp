@@ -5,7 +5,7 @@
 #include <climits>
 #include <cstring>
 
-#include "common/process/owned_descriptor.hpp"
+#include "base/files/owned_descriptor.hpp"
 
 namespace quorate::volume {
 namespace {

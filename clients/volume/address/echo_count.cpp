@@ -10,9 +10,9 @@
 #include <cstring>
 #include <numeric>
 
-#include "common/process/owned_descriptor.hpp"
-#include "core/util/random_number.hpp"
-#include "core/util/waiting.hpp"
+#include "base/files/owned_descriptor.hpp"
+#include "base/util/random_number.hpp"
+#include "base/util/waiting.hpp"
 
 namespace quorate::volume {
 namespace {

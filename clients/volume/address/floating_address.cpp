@@ -5,12 +5,12 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/util/backoff.hpp"
+#include "base/util/error_reason.hpp"
 #include "clients/cpp/api_client.hpp"
 #include "clients/volume/address/interface_address.hpp"
 #include "clients/volume/address/neighbours.hpp"
 #include "clients/volume/link/live_hosts.hpp"
-#include "core/util/backoff.hpp"
-#include "core/util/error_reason.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -7,10 +7,10 @@
 #include <functional>
 #include <thread>
 
+#include "base/util/checked_mutex.hpp"
+#include "base/util/waiting.hpp"
 #include "clients/volume/address/ip_address.hpp"
 #include "clients/volume/link/cluster_volume.hpp"
-#include "core/util/checked_mutex.hpp"
-#include "core/util/waiting.hpp"
 
 namespace quorate::volume {
 

@@ -5,8 +5,8 @@
 #include <climits>
 #include <cstring>
 
-#include "common/process/owned_descriptor.hpp"
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
+#include "base/files/owned_descriptor.hpp"
 
 namespace quorate::volume {
 namespace {

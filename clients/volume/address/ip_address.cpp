@@ -13,8 +13,8 @@
 #include <memory>
 #include <vector>
 
+#include "base/files/file.hpp"
 #include "clients/volume/address/direct_route.hpp"
-#include "core/storage/file.hpp"
 
 namespace quorate::volume {
 namespace {

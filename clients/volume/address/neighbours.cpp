@@ -10,10 +10,10 @@
 #include <cstring>
 #include <set>
 
+#include "base/files/file.hpp"
+#include "base/files/owned_descriptor.hpp"
+#include "base/util/waiting.hpp"
 #include "clients/volume/address/echo_count.hpp"
-#include "common/process/owned_descriptor.hpp"
-#include "core/storage/file.hpp"
-#include "core/util/waiting.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -2,8 +2,8 @@
 
 #include <spdlog/spdlog.h>
 
+#include "base/util/backoff.hpp"
 #include "clients/child/child_program.hpp"
-#include "core/util/backoff.hpp"
 
 namespace quorate::volume {
 namespace {

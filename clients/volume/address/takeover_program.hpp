@@ -8,8 +8,8 @@
 #include <string>
 #include <thread>
 
-#include "core/util/checked_mutex.hpp"
-#include "core/util/waiting.hpp"
+#include "base/util/checked_mutex.hpp"
+#include "base/util/waiting.hpp"
 
 namespace quorate::volume {
 

@@ -7,6 +7,7 @@
 #include <memory>
 #include <utility>
 
+#include "base/process/logging.hpp"
 #include "clients/cpp/database_choice.hpp"
 #include "clients/cpp/duration_option.hpp"
 #include "clients/volume/cli/compose_flags.hpp"
@@ -20,7 +21,6 @@
 #include "clients/volume/host/host_restart.hpp"
 #include "clients/volume/host/supervised_command.hpp"
 #include "clients/volume/service/host_service.hpp"
-#include "common/process/logging.hpp"
 #include "core/cluster/database_info.hpp"
 
 namespace quorate {

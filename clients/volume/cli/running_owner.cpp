@@ -5,11 +5,11 @@
 
 #include <set>
 
+#include "base/util/waiting.hpp"
 #include "clients/fuse/kernel_mounts.hpp"
 #include "clients/fuse/mount_lease.hpp"
 #include "clients/fuse/mount_point.hpp"
 #include "clients/volume/copy/originals.hpp"
-#include "core/util/waiting.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -5,6 +5,7 @@
 #include <cstdlib>
 #include <iostream>
 
+#include "base/util/error_reason.hpp"
 #include "clients/cli/commands/database_requests.hpp"
 #include "clients/cli/status/volume_table.hpp"
 #include "clients/cpp/database_choice.hpp"
@@ -13,7 +14,6 @@
 #include "clients/volume/cli/volume_fork.hpp"
 #include "clients/volume/copy/patient_link.hpp"
 #include "clients/volume/copy/volume_export.hpp"
-#include "core/util/error_reason.hpp"
 
 namespace quorate {
 namespace volume {

@@ -8,7 +8,7 @@
 #include <optional>
 #include <thread>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 
 namespace quorate::volume {
 

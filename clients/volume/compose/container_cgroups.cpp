@@ -8,7 +8,7 @@
 #include <fstream>
 #include <vector>
 
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -13,7 +13,7 @@
 #include <set>
 #include <string>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 
 namespace quorate::volume {
 

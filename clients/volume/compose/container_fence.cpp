@@ -8,12 +8,12 @@
 #include <cstdlib>
 #include <utility>
 
+#include "base/files/file.hpp"
+#include "base/util/waiting.hpp"
 #include "clients/child/child_program.hpp"
 #include "clients/child/keeper_messages.hpp"
 #include "clients/child/lease_clock.hpp"
 #include "clients/volume/compose/container_cgroups.hpp"
-#include "core/storage/file.hpp"
-#include "core/util/waiting.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -8,8 +8,8 @@
 #include <chrono>
 #include <string>
 
-#include "common/process/owned_descriptor.hpp"
-#include "core/util/error.hpp"
+#include "base/files/owned_descriptor.hpp"
+#include "base/util/error.hpp"
 
 namespace quorate::volume {
 

@@ -5,7 +5,7 @@
 
 #include <array>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 
 namespace quorate::volume {
 namespace {

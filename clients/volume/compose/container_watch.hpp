@@ -7,11 +7,11 @@
 
 #include <thread>
 
+#include "base/util/checked_mutex.hpp"
+#include "base/util/waiting.hpp"
 #include "clients/volume/compose/container_cgroups.hpp"
 #include "clients/volume/compose/container_fence.hpp"
 #include "clients/volume/compose/containers.hpp"
-#include "core/util/checked_mutex.hpp"
-#include "core/util/waiting.hpp"
 
 namespace quorate::volume {
 

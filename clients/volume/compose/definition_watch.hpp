@@ -4,9 +4,9 @@
 // Threads: one at a time. No call blocks.
 #pragma once
 
+#include "base/util/waiting.hpp"
 #include "clients/volume/compose/background_job.hpp"
 #include "clients/volume/compose/project_directory.hpp"
-#include "core/util/waiting.hpp"
 
 namespace quorate::volume {
 

@@ -2,7 +2,7 @@
 
 #include <cstdlib>
 
-#include "common/http/http_fetch.hpp"
+#include "base/http/http_fetch.hpp"
 
 namespace quorate::volume {
 namespace {

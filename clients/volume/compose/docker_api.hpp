@@ -9,8 +9,8 @@
 #include <string>
 #include <string_view>
 
-#include "common/json/json_tree.hpp"
-#include "core/util/error.hpp"
+#include "base/json/json_tree.hpp"
+#include "base/util/error.hpp"
 
 namespace quorate::volume {
 

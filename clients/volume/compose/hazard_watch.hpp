@@ -5,9 +5,9 @@
 // Threads: one at a time. One object serves one ownership.
 #pragma once
 
+#include "base/util/waiting.hpp"
 #include "clients/volume/compose/background_job.hpp"
 #include "clients/volume/compose/project_hazards.hpp"
-#include "core/util/waiting.hpp"
 
 namespace quorate::volume {
 

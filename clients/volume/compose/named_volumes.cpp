@@ -3,13 +3,13 @@
 #include <spdlog/spdlog.h>
 #include <sys/stat.h>
 
+#include "base/files/file.hpp"
 #include "clients/child/child_program.hpp"
 #include "clients/cpp/api_client.hpp"
 #include "clients/fuse/mount_point.hpp"
 #include "clients/volume/compose/containers.hpp"
 #include "clients/volume/copy/originals.hpp"
 #include "clients/volume/host/path_checks.hpp"
-#include "core/storage/file.hpp"
 
 namespace quorate::volume {
 namespace {

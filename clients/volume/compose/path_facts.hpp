@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 
 namespace quorate::volume {
 

@@ -3,9 +3,9 @@
 // Threads: one at a time. Calls block, but not for a pull.
 #pragma once
 
+#include "base/util/waiting.hpp"
 #include "clients/volume/compose/background_job.hpp"
 #include "clients/volume/compose/project_record.hpp"
-#include "core/util/waiting.hpp"
 
 namespace quorate::volume {
 

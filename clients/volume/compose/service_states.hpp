@@ -6,12 +6,12 @@
 
 #include <functional>
 
+#include "base/util/waiting.hpp"
 #include "clients/volume/compose/container_cgroups.hpp"
 #include "clients/volume/compose/containers.hpp"
 #include "clients/volume/compose/project_record.hpp"
 #include "clients/volume/host/health_record.hpp"
 #include "core/cluster/application_report.hpp"
-#include "core/util/waiting.hpp"
 
 namespace quorate::volume {
 

@@ -7,8 +7,8 @@
 #include <iostream>
 #include <string>
 
+#include "base/util/waiting.hpp"
 #include "clients/cli/terminal/progress.hpp"
-#include "core/util/waiting.hpp"
 #include "core/volumes/volume_rows.hpp"
 
 namespace quorate::volume {

@@ -5,9 +5,9 @@
 
 #include <memory>
 
+#include "base/util/checked_mutex.hpp"
 #include "clients/volume/copy/copy_shipper.hpp"
 #include "clients/volume/tree/change_outbox.hpp"
-#include "core/util/checked_mutex.hpp"
 
 namespace quorate::volume {
 

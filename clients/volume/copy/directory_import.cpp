@@ -3,6 +3,7 @@
 #include <spdlog/spdlog.h>
 #include <unistd.h>
 
+#include "base/util/error_reason.hpp"
 #include "clients/volume/copy/copy_shipper.hpp"
 #include "clients/volume/copy/import_check.hpp"
 #include "clients/volume/copy/newer_files.hpp"
@@ -11,7 +12,6 @@
 #include "clients/volume/copy/tree_filling.hpp"
 #include "clients/volume/copy/volume_hold.hpp"
 #include "clients/volume/sync/follower.hpp"
-#include "core/util/error_reason.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -8,9 +8,9 @@
 #include <optional>
 #include <string>
 
+#include "base/data/bytes.hpp"
 #include "clients/volume/tree/tree_replica.hpp"
 #include "clients/volume/tree/volume_tree.hpp"
-#include "core/data/bytes.hpp"
 
 namespace quorate::volume {
 

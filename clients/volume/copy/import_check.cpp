@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <optional>
 
+#include "base/files/file.hpp"
 #include "clients/volume/copy/copy_progress.hpp"
 #include "common/volumes/escaped_name.hpp"
-#include "core/storage/file.hpp"
 #include "engines/sqlite/format/database_header.hpp"
 #include "engines/sqlite/format/side_files.hpp"
 

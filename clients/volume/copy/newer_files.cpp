@@ -3,13 +3,13 @@
 #include <fmt/chrono.h>
 #include <spdlog/spdlog.h>
 
+#include "base/util/waiting.hpp"
 #include "clients/cpp/whole_write.hpp"
 #include "clients/volume/copy/detached_tree.hpp"
 #include "clients/volume/copy/source_file.hpp"
 #include "clients/volume/copy/tree_saving.hpp"
 #include "clients/volume/kernel/sqlite_recovery.hpp"
 #include "clients/volume/link/live_hosts.hpp"
-#include "core/util/waiting.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -6,8 +6,8 @@
 #include <cerrno>
 #include <cstdio>
 
+#include "base/files/file.hpp"
 #include "common/volumes/escaped_name.hpp"
-#include "core/storage/file.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 #include "core/volumes/volume_query.hpp"
 
 namespace quorate::volume {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -1,7 +1,7 @@
 #include "clients/volume/copy/patient_link.hpp"
 
+#include "base/util/waiting.hpp"
 #include "clients/fuse/patience.hpp"
-#include "core/util/waiting.hpp"
 
 namespace quorate::volume {
 namespace {

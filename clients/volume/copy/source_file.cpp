@@ -8,9 +8,9 @@
 #include <cerrno>
 #include <ranges>
 
+#include "base/files/file.hpp"
 #include "clients/volume/copy/mode_without_acl.hpp"
 #include "common/volumes/escaped_name.hpp"
-#include "core/storage/file.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 #include "core/volumes/volume_rows.hpp"
 
 namespace quorate::volume {

@@ -9,11 +9,11 @@
 #include <csignal>
 #include <map>
 
+#include "base/files/file.hpp"
+#include "base/util/whole_number.hpp"
 #include "clients/volume/copy/originals.hpp"
 #include "clients/volume/tree/tree_calls.hpp"
 #include "common/volumes/escaped_name.hpp"
-#include "core/storage/file.hpp"
-#include "core/util/whole_number.hpp"
 
 namespace quorate::volume {
 namespace {

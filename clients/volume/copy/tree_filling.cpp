@@ -3,10 +3,10 @@
 #include <cerrno>
 #include <ranges>
 
+#include "base/files/file.hpp"
 #include "clients/volume/copy/copy_progress.hpp"
 #include "clients/volume/copy/tree_listing.hpp"
 #include "common/volumes/escaped_name.hpp"
-#include "core/storage/file.hpp"
 
 namespace quorate::volume {
 namespace {

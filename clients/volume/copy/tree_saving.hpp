@@ -5,10 +5,10 @@
 
 #include <atomic>
 
+#include "base/files/file.hpp"
 #include "clients/volume/copy/copy_progress.hpp"
 #include "clients/volume/copy/path_choice.hpp"
 #include "clients/volume/tree/volume_tree.hpp"
-#include "core/storage/file.hpp"
 
 namespace quorate::volume {
 

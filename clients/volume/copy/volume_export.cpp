@@ -2,11 +2,11 @@
 
 #include <cerrno>
 
+#include "base/util/random_number.hpp"
 #include "clients/volume/copy/originals.hpp"
 #include "clients/volume/copy/private_copy.hpp"
 #include "clients/volume/copy/tree_saving.hpp"
 #include "clients/volume/kernel/sqlite_recovery.hpp"
-#include "core/util/random_number.hpp"
 
 namespace quorate::volume {
 namespace {

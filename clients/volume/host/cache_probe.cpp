@@ -9,8 +9,8 @@
 #include <fstream>
 #include <system_error>
 
+#include "base/files/file.hpp"
 #include "clients/fuse/kernel_mounts.hpp"
-#include "core/storage/file.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -10,7 +10,7 @@
 #include <string>
 #include <thread>
 
-#include "core/util/waiting.hpp"
+#include "base/util/waiting.hpp"
 
 namespace quorate::volume {
 

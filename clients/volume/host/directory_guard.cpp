@@ -4,8 +4,8 @@
 #include <spdlog/spdlog.h>
 #include <sys/ioctl.h>
 
+#include "base/files/file.hpp"
 #include "clients/fuse/mount_point.hpp"
-#include "core/storage/file.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -8,9 +8,9 @@
 #include <utility>
 #include <vector>
 
+#include "base/util/checked_mutex.hpp"
+#include "base/util/unix_time.hpp"
 #include "core/cluster/application_report.hpp"
-#include "core/util/checked_mutex.hpp"
-#include "core/util/unix_time.hpp"
 
 namespace quorate::volume {
 

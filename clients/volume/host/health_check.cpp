@@ -6,7 +6,7 @@
 #include <boost/url/parse.hpp>
 #include <utility>
 
-#include "common/http/http_fetch.hpp"
+#include "base/http/http_fetch.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -8,9 +8,9 @@
 #include <string>
 #include <thread>
 
+#include "base/util/checked_mutex.hpp"
+#include "base/util/waiting.hpp"
 #include "clients/volume/host/health_record.hpp"
-#include "core/util/checked_mutex.hpp"
-#include "core/util/waiting.hpp"
 
 namespace quorate::volume {
 

@@ -6,6 +6,7 @@
 #include <cstdlib>
 #include <limits>
 
+#include "base/process/logging.hpp"
 #include "clients/cpp/client_command.hpp"
 #include "clients/volume/host/cache_probe.hpp"
 #include "clients/volume/host/host_preparation.hpp"
@@ -16,7 +17,6 @@
 #include "clients/volume/host/standby.hpp"
 #include "clients/volume/host/volume_opening.hpp"
 #include "clients/volume/link/live_hosts.hpp"
-#include "common/process/logging.hpp"
 
 namespace quorate::volume {
 namespace {

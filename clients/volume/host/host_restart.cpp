@@ -8,11 +8,11 @@
 #include <bitset>
 #include <cstdlib>
 
+#include "base/files/file.hpp"
+#include "base/process/logging.hpp"
+#include "base/util/whole_number.hpp"
 #include "clients/child/exec_arguments.hpp"
 #include "clients/child/signal_relay.hpp"
-#include "common/process/logging.hpp"
-#include "core/storage/file.hpp"
-#include "core/util/whole_number.hpp"
 
 namespace quorate::volume {
 namespace {

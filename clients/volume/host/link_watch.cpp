@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/util/waiting.hpp"
 #include "clients/volume/copy/outside_links.hpp"
-#include "core/util/waiting.hpp"
 
 namespace quorate::volume {
 namespace {

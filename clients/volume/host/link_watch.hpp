@@ -9,8 +9,8 @@
 #include <thread>
 #include <vector>
 
+#include "base/util/checked_mutex.hpp"
 #include "clients/volume/tree/volume_tree.hpp"
-#include "core/util/checked_mutex.hpp"
 
 namespace quorate::volume {
 

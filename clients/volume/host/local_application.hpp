@@ -4,6 +4,9 @@
 // Threads: the main thread. It lives as long as the process.
 #pragma once
 
+#include "base/process/service_manager.hpp"
+#include "base/util/checked_mutex.hpp"
+#include "base/util/stall_watch.hpp"
 #include "clients/child/leased_command.hpp"
 #include "clients/volume/address/floating_address.hpp"
 #include "clients/volume/address/takeover_program.hpp"
@@ -13,9 +16,6 @@
 #include "clients/volume/host/workload.hpp"
 #include "clients/volume/kernel/mapping_writer.hpp"
 #include "clients/volume/kernel/volume_mount.hpp"
-#include "common/process/service_manager.hpp"
-#include "core/host/stall_watch.hpp"
-#include "core/util/checked_mutex.hpp"
 
 namespace quorate::volume {
 

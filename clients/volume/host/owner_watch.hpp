@@ -10,10 +10,10 @@
 #include <optional>
 #include <thread>
 
+#include "base/util/stall_watch.hpp"
 #include "clients/fuse/mount_lease.hpp"
 #include "clients/volume/link/stuck_steps.hpp"
 #include "clients/volume/tree/volume_tree.hpp"
-#include "core/host/stall_watch.hpp"
 
 namespace quorate::volume {
 

@@ -6,8 +6,8 @@
 
 #include <memory>
 
+#include "base/util/checked_mutex.hpp"
 #include "clients/volume/host/host_parts.hpp"
-#include "core/util/checked_mutex.hpp"
 
 namespace quorate::volume {
 

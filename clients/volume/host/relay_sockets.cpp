@@ -11,7 +11,7 @@
 #include <cstring>
 #include <system_error>
 
-#include "core/util/whole_number.hpp"
+#include "base/util/whole_number.hpp"
 
 namespace quorate::volume {
 namespace {

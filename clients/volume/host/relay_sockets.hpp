@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "common/process/owned_descriptor.hpp"
-#include "core/util/error.hpp"
+#include "base/files/owned_descriptor.hpp"
+#include "base/util/error.hpp"
 
 namespace quorate::volume {
 

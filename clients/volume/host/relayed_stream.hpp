@@ -7,10 +7,10 @@
 #include <deque>
 #include <string_view>
 
+#include "base/util/waiting.hpp"
 #include "clients/volume/host/relay_budget.hpp"
 #include "clients/volume/host/relay_sockets.hpp"
 #include "clients/volume/host/response_gate.hpp"
-#include "core/util/waiting.hpp"
 
 namespace quorate::volume {
 

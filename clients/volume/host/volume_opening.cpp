@@ -3,15 +3,15 @@
 #include <cstdlib>
 #include <fstream>
 
+#include "base/files/small_files.hpp"
+#include "base/process/logging.hpp"
+#include "base/util/error_reason.hpp"
 #include "clients/cpp/client_command.hpp"
 #include "clients/fuse/mount_point.hpp"
 #include "clients/volume/address/floating_address.hpp"
 #include "clients/volume/copy/newer_files.hpp"
 #include "clients/volume/copy/originals.hpp"
 #include "clients/volume/host/host_restart.hpp"
-#include "common/process/logging.hpp"
-#include "common/secrets/small_files.hpp"
-#include "core/util/error_reason.hpp"
 
 namespace quorate::volume {
 namespace {

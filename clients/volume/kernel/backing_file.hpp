@@ -8,8 +8,8 @@
 #include <filesystem>
 #include <memory>
 
+#include "base/files/file.hpp"
 #include "clients/volume/tree/volume_tree.hpp"
-#include "core/storage/file.hpp"
 #include "engines/sqlite/format/wal_file.hpp"
 
 namespace quorate::volume {

@@ -7,10 +7,10 @@
 #include <climits>
 #include <cstdlib>
 
+#include "base/files/file.hpp"
+#include "base/files/owned_descriptor.hpp"
 #include "clients/child/exec_arguments.hpp"
 #include "clients/child/keeper_messages.hpp"
-#include "common/process/owned_descriptor.hpp"
-#include "core/storage/file.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -8,9 +8,9 @@
 #include <filesystem>
 #include <string>
 
+#include "base/util/error.hpp"
+#include "base/util/waiting.hpp"
 #include "clients/volume/tree/volume_tree.hpp"
-#include "core/util/error.hpp"
-#include "core/util/waiting.hpp"
 
 namespace quorate::volume {
 

@@ -4,10 +4,10 @@
 // Threads: one at a time.
 #pragma once
 
+#include "base/util/error.hpp"
+#include "base/util/waiting.hpp"
 #include "clients/volume/kernel/file_helper.hpp"
 #include "clients/volume/kernel/volume_calls.hpp"
-#include "core/util/error.hpp"
-#include "core/util/waiting.hpp"
 
 namespace quorate::volume {
 

@@ -7,8 +7,8 @@
 #include <map>
 #include <unordered_map>
 
+#include "base/util/checked_mutex.hpp"
 #include "clients/volume/tree/tree_calls.hpp"
-#include "core/util/checked_mutex.hpp"
 #include "engines/sqlite/format/wal_layout.hpp"
 
 namespace quorate::volume {

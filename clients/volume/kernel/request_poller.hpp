@@ -10,7 +10,7 @@
 #include <algorithm>
 #include <chrono>
 
-#include "core/util/waiting.hpp"
+#include "base/util/waiting.hpp"
 
 namespace quorate::volume {
 

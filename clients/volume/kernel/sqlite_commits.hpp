@@ -8,10 +8,10 @@
 #include <memory>
 #include <vector>
 
+#include "base/util/checked_mutex.hpp"
 #include "clients/volume/kernel/page_versions.hpp"
 #include "clients/volume/kernel/watched_file.hpp"
 #include "clients/volume/tree/volume_tree.hpp"
-#include "core/util/checked_mutex.hpp"
 #include "engines/sqlite/format/wal_file.hpp"
 
 namespace quorate::volume {

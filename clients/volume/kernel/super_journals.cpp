@@ -5,8 +5,8 @@
 #include <ranges>
 #include <system_error>
 
+#include "base/util/whole_number.hpp"
 #include "clients/volume/tree/super_journal_name.hpp"
-#include "core/util/whole_number.hpp"
 #include "core/volumes/volume_rules.hpp"
 #include "engines/sqlite/format/rollback_journal.hpp"
 

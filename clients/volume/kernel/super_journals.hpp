@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
+#include "base/util/error.hpp"
 #include "clients/volume/tree/volume_tree.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate::volume {
 

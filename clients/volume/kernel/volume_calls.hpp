@@ -11,11 +11,11 @@
 #include <map>
 #include <memory>
 
+#include "base/util/checked_mutex.hpp"
 #include "clients/volume/kernel/sqlite_commits.hpp"
 #include "clients/volume/kernel/sync_mode.hpp"
 #include "clients/volume/kernel/wal_mirrors.hpp"
 #include "clients/volume/sync/shipper.hpp"
-#include "core/util/checked_mutex.hpp"
 #include "core/volumes/volume_rules.hpp"
 
 namespace quorate::volume {

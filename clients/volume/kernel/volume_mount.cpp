@@ -2,10 +2,10 @@
 
 #include <utility>
 
+#include "base/files/file.hpp"
 #include "clients/fuse/mount_point.hpp"
 #include "clients/volume/kernel/kernel_features.hpp"
 #include "clients/volume/kernel/kernel_requests.hpp"
-#include "core/storage/file.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -3,8 +3,8 @@
 // checksums.
 #pragma once
 
+#include "base/util/error.hpp"
 #include "clients/volume/tree/volume_tree.hpp"
-#include "core/util/error.hpp"
 #include "engines/sqlite/format/wal_file.hpp"
 
 namespace quorate::volume {

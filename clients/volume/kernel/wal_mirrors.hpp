@@ -13,8 +13,8 @@
 #include <map>
 #include <thread>
 
+#include "base/util/checked_mutex.hpp"
 #include "clients/volume/kernel/wal_mirror.hpp"
-#include "core/util/checked_mutex.hpp"
 
 namespace quorate::volume {
 

@@ -7,9 +7,9 @@
 #include <optional>
 #include <string>
 
+#include "base/util/checked_mutex.hpp"
 #include "clients/volume/kernel/blank_commits.hpp"
 #include "clients/volume/kernel/commit_frames.hpp"
-#include "core/util/checked_mutex.hpp"
 #include "core/volumes/volume_rows.hpp"
 
 namespace quorate::volume {

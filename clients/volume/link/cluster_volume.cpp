@@ -1,11 +1,11 @@
 #include "clients/volume/link/cluster_volume.hpp"
 
+#include "base/util/backoff.hpp"
+#include "base/util/error_reason.hpp"
+#include "base/util/waiting.hpp"
 #include "clients/cpp/database_list.hpp"
 #include "clients/cpp/known_members.hpp"
 #include "core/cluster/database_info.hpp"
-#include "core/util/backoff.hpp"
-#include "core/util/error_reason.hpp"
-#include "core/util/waiting.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -7,8 +7,8 @@
 #include <algorithm>
 #include <cstddef>
 
-#include "core/util/checked_mutex.hpp"
-#include "core/util/waiting.hpp"
+#include "base/util/checked_mutex.hpp"
+#include "base/util/waiting.hpp"
 
 namespace quorate::volume {
 

@@ -1,6 +1,6 @@
 #include "clients/volume/link/volume_link.hpp"
 
-#include "core/util/error_reason.hpp"
+#include "base/util/error_reason.hpp"
 
 namespace quorate::volume {
 

@@ -3,12 +3,12 @@
 #include <filesystem>
 #include <fstream>
 
+#include "base/util/digest.hpp"
+#include "base/util/error_reason.hpp"
 #include "clients/cpp/database_list.hpp"
 #include "clients/cpp/login_of_root.hpp"
 #include "clients/fuse/mount_lease.hpp"
 #include "common/volumes/host_user.hpp"
-#include "core/util/digest.hpp"
-#include "core/util/error_reason.hpp"
 
 namespace quorate::volume {
 namespace {

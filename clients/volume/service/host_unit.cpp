@@ -2,10 +2,10 @@
 
 #include <fstream>
 
+#include "base/files/durable_directories.hpp"
+#include "base/files/file.hpp"
+#include "base/files/small_files.hpp"
 #include "clients/child/child_program.hpp"
-#include "common/secrets/small_files.hpp"
-#include "core/storage/durable_directories.hpp"
-#include "core/storage/file.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -1,6 +1,6 @@
 #include "clients/volume/sync/cache_scan.hpp"
 
-#include "core/util/whole_number.hpp"
+#include "base/util/whole_number.hpp"
 
 namespace quorate::volume {
 namespace {

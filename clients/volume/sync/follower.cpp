@@ -5,13 +5,13 @@
 #include <algorithm>
 #include <stop_token>
 
+#include "base/util/checked_mutex.hpp"
+#include "base/util/waiting.hpp"
 #include "clients/volume/sync/cache_comparison.hpp"
 #include "clients/volume/sync/cache_scan.hpp"
 #include "clients/volume/sync/history_watch.hpp"
 #include "clients/volume/sync/link_faults.hpp"
 #include "clients/volume/sync/replica_builder.hpp"
-#include "core/util/checked_mutex.hpp"
-#include "core/util/waiting.hpp"
 #include "core/volumes/volume_rules.hpp"
 
 namespace quorate::volume {

@@ -8,8 +8,8 @@
 #include <chrono>
 #include <cstdint>
 
-#include "core/util/backoff.hpp"
-#include "core/util/error.hpp"
+#include "base/util/backoff.hpp"
+#include "base/util/error.hpp"
 
 namespace quorate::volume {
 

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
+#include "base/util/waiting.hpp"
 #include "clients/volume/sync/link_faults.hpp"
-#include "core/util/waiting.hpp"
 #include "core/volumes/volume_rules.hpp"
 
 namespace quorate::volume {

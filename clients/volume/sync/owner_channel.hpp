@@ -6,8 +6,8 @@
 #include <expected>
 #include <stop_token>
 
+#include "base/util/checked_mutex.hpp"
 #include "clients/volume/sync/shipper.hpp"
-#include "core/util/checked_mutex.hpp"
 
 namespace quorate::volume {
 

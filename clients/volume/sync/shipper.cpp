@@ -4,10 +4,10 @@
 #include <atomic>
 #include <thread>
 
+#include "base/util/checked_mutex.hpp"
+#include "base/util/waiting.hpp"
 #include "clients/volume/sync/owner_channel.hpp"
 #include "clients/volume/tree/change_outbox.hpp"
-#include "core/util/checked_mutex.hpp"
-#include "core/util/waiting.hpp"
 #include "core/volumes/volume_rules.hpp"
 
 namespace quorate::volume {

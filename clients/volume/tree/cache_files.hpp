@@ -8,8 +8,8 @@
 #include <unordered_map>
 #include <utility>
 
+#include "base/files/file.hpp"
 #include "clients/volume/tree/volume_cache.hpp"
-#include "core/storage/file.hpp"
 #include "core/volumes/volume_rows.hpp"
 
 namespace quorate::volume {

@@ -8,8 +8,8 @@
 #include <chrono>
 #include <cstdint>
 
-#include "core/util/checked_mutex.hpp"
-#include "core/util/waiting.hpp"
+#include "base/util/checked_mutex.hpp"
+#include "base/util/waiting.hpp"
 
 namespace quorate::volume {
 

@@ -6,8 +6,8 @@
 #include <optional>
 #include <vector>
 
+#include "base/util/error.hpp"
 #include "clients/volume/tree/tree_calls.hpp"
-#include "core/util/error.hpp"
 #include "core/volumes/volume_state.hpp"
 
 namespace quorate::volume {

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/util/whole_number.hpp"
+#include "base/util/whole_number.hpp"
 
 namespace quorate::volume {
 namespace {

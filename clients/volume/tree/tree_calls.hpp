@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/util/byte_ranges.hpp"
+#include "base/util/byte_ranges.hpp"
 #include "core/volumes/edit_script.hpp"
 #include "core/volumes/volume_rows.hpp"
 

@@ -7,10 +7,10 @@
 #include <atomic>
 #include <type_traits>
 
+#include "base/util/checked_mutex.hpp"
+#include "base/util/waiting.hpp"
 #include "clients/volume/tree/change_outbox.hpp"
 #include "clients/volume/tree/tree_parts.hpp"
-#include "core/util/checked_mutex.hpp"
-#include "core/util/waiting.hpp"
 
 namespace quorate::volume {
 

@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <system_error>
 
+#include "base/files/disk.hpp"
+#include "base/files/file.hpp"
+#include "base/util/digest.hpp"
 #include "clients/cpp/user_cache.hpp"
 #include "core/cluster/database_info.hpp"
-#include "core/storage/disk.hpp"
-#include "core/storage/file.hpp"
-#include "core/util/digest.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -5,8 +5,8 @@
 #include <filesystem>
 #include <memory>
 
+#include "base/util/error.hpp"
 #include "clients/volume/tree/cache_pace.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate::volume {
 

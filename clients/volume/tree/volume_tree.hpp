@@ -13,8 +13,8 @@
 #include <memory>
 #include <span>
 
+#include "base/util/error.hpp"
 #include "clients/volume/tree/tree_calls.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate::volume {
 

@@ -6,7 +6,7 @@
 #include <new>
 #include <utility>
 
-#include "core/util/cache_share.hpp"
+#include "base/util/cache_share.hpp"
 
 namespace quorate {
 namespace {

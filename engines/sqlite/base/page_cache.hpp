@@ -1,4 +1,4 @@
-// Makes the page caches of all SQLite connections share one budget (core/util/cache_share.hpp).
+// Makes the page caches of all SQLite connections share one budget (base/util/cache_share.hpp).
 // PRAGMA cache_size and cache_spill are then upper limits: a cache that gets less memory reuses its
 // pages sooner, and writes changed ones to its file.
 #pragma once

@@ -1,6 +1,6 @@
 #include "engines/sqlite/base/pragmas.hpp"
 
-#include "core/util/quoting.hpp"
+#include "base/util/quoting.hpp"
 
 namespace quorate {
 

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <type_traits>
 
-#include "core/data/value_bytes.hpp"
+#include "base/data/value_bytes.hpp"
 
 namespace quorate {
 

@@ -14,9 +14,9 @@
 #include <limits>
 #include <optional>
 
+#include "base/util/error.hpp"
+#include "base/util/memory_budget.hpp"
 #include "core/data/query.hpp"
-#include "core/util/error.hpp"
-#include "core/util/memory_budget.hpp"
 
 namespace quorate {
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <string_view>
 
-#include "core/util/ascii.hpp"
-#include "core/util/error_reason.hpp"
+#include "base/util/ascii.hpp"
+#include "base/util/error_reason.hpp"
 
 namespace quorate {
 namespace {

@@ -6,7 +6,7 @@
 #include <exception>
 #include <utility>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 
 struct sqlite3;
 

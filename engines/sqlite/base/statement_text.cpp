@@ -5,9 +5,9 @@
 #include <utility>
 #include <vector>
 
-#include "core/sql/sql_lexer.hpp"
-#include "core/util/ascii.hpp"
-#include "core/util/quoting.hpp"
+#include "base/sql/sql_lexer.hpp"
+#include "base/util/ascii.hpp"
+#include "base/util/quoting.hpp"
 
 namespace quorate {
 namespace {

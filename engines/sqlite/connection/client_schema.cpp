@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "core/util/quoting.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/base/table_function.hpp"
 #include "engines/sqlite/connection/authorizer.hpp"

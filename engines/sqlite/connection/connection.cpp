@@ -5,8 +5,8 @@
 #include <limits>
 #include <string>
 
-#include "core/storage/file.hpp"
-#include "core/util/percent_encoding.hpp"
+#include "base/files/file.hpp"
+#include "base/util/percent_encoding.hpp"
 #include "engines/sqlite/connection/client_modules.hpp"
 #include "engines/sqlite/connection/client_schema.hpp"
 #include "engines/sqlite/connection/sqlite_setup.hpp"

@@ -8,9 +8,9 @@
 
 #include <filesystem>
 
+#include "base/util/shared_value.hpp"
 #include "core/data/rights.hpp"
 #include "core/telemetry/database_activity.hpp"
-#include "core/util/shared_value.hpp"
 #include "engines/sqlite/base/request_limits.hpp"
 #include "engines/sqlite/connection/authorizer.hpp"
 #include "engines/sqlite/functions/functions.hpp"

@@ -7,8 +7,8 @@
 #include <optional>
 #include <string_view>
 
-#include "core/data/value_bytes.hpp"
-#include "core/util/running_digest.hpp"
+#include "base/data/value_bytes.hpp"
+#include "base/util/running_digest.hpp"
 #include "engines/sqlite/diff/stored_text.hpp"
 #include "engines/sqlite/history/added_default.hpp"
 

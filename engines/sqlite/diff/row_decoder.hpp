@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "core/data/value.hpp"
+#include "base/data/value.hpp"
 #include "engines/sqlite/diff/row_layout.hpp"
 #include "engines/sqlite/diff/tree_page.hpp"
 

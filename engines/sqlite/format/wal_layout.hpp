@@ -9,7 +9,7 @@
 #include <ranges>
 #include <string_view>
 
-#include "core/util/byte_ranges.hpp"
+#include "base/util/byte_ranges.hpp"
 
 namespace quorate::format {
 

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/util/memory_budget.hpp"
+#include "base/util/memory_budget.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/base/request_limits.hpp"
 #include "engines/sqlite/functions/bounded_percentile.hpp"

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/util/memory_budget.hpp"
+#include "base/util/memory_budget.hpp"
 #include "engines/sqlite/base/request_limits.hpp"
 
 namespace quorate {

@@ -1,6 +1,6 @@
 // last_insert_rowid(), changes() and total_changes() for clients. They leave out what other
 // transactions have done on the same connection. The first two fail if this one has given them no
-// value; a session fills them in (core/sql/session_counters.hpp).
+// value; a session fills them in (base/sql/session_counters.hpp).
 #pragma once
 
 #include <cstdint>

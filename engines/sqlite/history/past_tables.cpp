@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/history/recorded_tables.hpp"
 #include "engines/sqlite/pages/layout/page_layout.hpp"

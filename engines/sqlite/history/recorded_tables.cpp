@@ -6,7 +6,7 @@
 #include <set>
 #include <utility>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/base/statement_text.hpp"

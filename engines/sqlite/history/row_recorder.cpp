@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/sql/sql_lexer.hpp"
+#include "base/sql/sql_lexer.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/base/statement_text.hpp"
 #include "engines/sqlite/history/added_default.hpp"

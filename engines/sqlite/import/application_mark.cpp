@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "core/storage/disk.hpp"
+#include "base/files/disk.hpp"
 #include "engines/sqlite/pages/layout/page_layout.hpp"
 
 namespace quorate {

@@ -3,7 +3,7 @@
 #include <string>
 #include <system_error>
 
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
 #include "core/storage/space_reserve.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/connection/connection.hpp"

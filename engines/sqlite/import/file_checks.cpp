@@ -6,8 +6,8 @@
 #include <string>
 #include <string_view>
 
-#include "core/storage/file.hpp"
-#include "core/storage/links.hpp"
+#include "base/files/file.hpp"
+#include "base/files/links.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/format/rollback_journal.hpp"
 #include "engines/sqlite/format/wal_layout.hpp"

@@ -7,7 +7,7 @@
 
 #include <filesystem>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 
 namespace quorate {
 

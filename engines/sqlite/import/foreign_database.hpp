@@ -4,8 +4,8 @@
 
 #include <filesystem>
 
+#include "base/util/error.hpp"
 #include "core/storage/database_policy.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -2,8 +2,8 @@
 
 #include <sqlite3.h>
 
-#include "core/storage/file.hpp"
-#include "core/storage/links.hpp"
+#include "base/files/file.hpp"
+#include "base/files/links.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/pages/copy/page_copy.hpp"

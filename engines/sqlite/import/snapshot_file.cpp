@@ -2,8 +2,8 @@
 
 #include <sqlite3.h>
 
+#include "base/util/running_digest.hpp"
 #include "core/storage/paced_writeback.hpp"
-#include "core/util/running_digest.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/import/application_mark.hpp"
 #include "engines/sqlite/pages/layout/header_stamp.hpp"

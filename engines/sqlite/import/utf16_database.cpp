@@ -8,9 +8,9 @@
 #include <string>
 #include <utility>
 
-#include "core/storage/file.hpp"
-#include "core/util/ascii.hpp"
-#include "core/util/quoting.hpp"
+#include "base/files/file.hpp"
+#include "base/util/ascii.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/base/statement_text.hpp"

@@ -4,7 +4,7 @@
 #include <mutex>
 #include <utility>
 
-#include "core/util/error_reason.hpp"
+#include "base/util/error_reason.hpp"
 #include "engines/sqlite/pages/history/mount_notes.hpp"
 
 namespace quorate {

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "core/util/waiting.hpp"
+#include "base/util/waiting.hpp"
 #include "engines/common/statement_reach.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 

@@ -9,8 +9,8 @@
 #include <map>
 #include <utility>
 
+#include "base/util/error_reason.hpp"
 #include "core/runtime/task_end.hpp"
-#include "core/util/error_reason.hpp"
 #include "engines/common/query_parts.hpp"
 #include "engines/common/result_budget.hpp"
 #include "engines/sqlite/base/footprint.hpp"

@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "core/util/quoting.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/schema/column_storage.hpp"
 #include "engines/sqlite/schema/existing_rows.hpp"

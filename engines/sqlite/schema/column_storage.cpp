@@ -5,7 +5,7 @@
 
 #include <algorithm>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/statement_text.hpp"
 #include "engines/sqlite/values/affinity.hpp"

@@ -4,8 +4,8 @@
 
 #include <vector>
 
-#include "core/sql/sql_lexer.hpp"
-#include "core/util/quoting.hpp"
+#include "base/sql/sql_lexer.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/schema/table_list.hpp"
 

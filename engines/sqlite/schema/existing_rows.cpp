@@ -12,10 +12,10 @@
 #include <utility>
 #include <vector>
 
-#include "core/sql/sql_lexer.hpp"
-#include "core/sql/table_constraints.hpp"
-#include "core/util/ascii.hpp"
-#include "core/util/quoting.hpp"
+#include "base/sql/sql_lexer.hpp"
+#include "base/sql/table_constraints.hpp"
+#include "base/util/ascii.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/connection/authorizer.hpp"
 #include "engines/sqlite/schema/indexes.hpp"

@@ -7,7 +7,7 @@
 #include <algorithm>
 #include <set>
 
-#include "core/util/quoting.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"

@@ -10,7 +10,7 @@
 #include <string>
 #include <unordered_map>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 
 namespace quorate {
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <vector>
 
-#include "core/util/ascii.hpp"
-#include "core/util/quoting.hpp"
+#include "base/util/ascii.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/sqlite/schema/reference_terms.hpp"
 #include "engines/sqlite/schema/table_list.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <SQLiteCpp/Statement.h>
 
-#include "core/util/quoting.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 
 namespace quorate {

@@ -3,7 +3,7 @@
 #include <SQLiteCpp/Statement.h>
 #include <sqlite3.h>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/schema/table_list.hpp"
 

@@ -10,7 +10,7 @@
 #include <set>
 #include <utility>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/request_limits.hpp"
 #include "engines/sqlite/connection/authorizer.hpp"

@@ -1,7 +1,7 @@
 #include "engines/sqlite/schema/trigger_text.hpp"
 
-#include "core/sql/sql_lexer.hpp"
-#include "core/util/quoting.hpp"
+#include "base/sql/sql_lexer.hpp"
+#include "base/util/quoting.hpp"
 
 namespace quorate {
 namespace {

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
-#include "core/util/ascii.hpp"
-#include "core/util/error_reason.hpp"
-#include "core/util/quoting.hpp"
+#include "base/util/ascii.hpp"
+#include "base/util/error_reason.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"

@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "core/data/value.hpp"
+#include "base/data/value.hpp"
+#include "base/util/error.hpp"
 #include "core/telemetry/statement_times.hpp"
-#include "core/util/error.hpp"
 #include "engines/common/parameter_binding.hpp"
 #include "engines/common/result_budget.hpp"
 #include "engines/sqlite/base/statement_text.hpp"

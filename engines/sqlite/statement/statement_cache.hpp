@@ -6,7 +6,7 @@
 #include <string_view>
 #include <unordered_map>
 
-#include "core/util/cache_share.hpp"
+#include "base/util/cache_share.hpp"
 #include "engines/sqlite/statement/compiled_statement.hpp"
 
 namespace quorate {

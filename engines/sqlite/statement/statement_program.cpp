@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/util/quoting.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/schema/content_sources.hpp"

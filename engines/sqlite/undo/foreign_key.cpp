@@ -6,9 +6,9 @@
 #include <map>
 #include <utility>
 
+#include "base/util/ascii.hpp"
+#include "base/util/quoting.hpp"
 #include "core/data/rights.hpp"
-#include "core/util/ascii.hpp"
-#include "core/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/schema/table_list.hpp"
 

@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 #include "engines/sqlite/undo/text_indexes.hpp"
 #include "engines/sqlite/undo/value_filter.hpp"
 

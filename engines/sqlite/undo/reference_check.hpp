@@ -14,8 +14,8 @@
 #include <string>
 #include <vector>
 
+#include "base/util/shared_value.hpp"
 #include "core/data/rights.hpp"
-#include "core/util/shared_value.hpp"
 #include "engines/sqlite/undo/foreign_key.hpp"
 #include "engines/sqlite/undo/identity_check.hpp"
 #include "engines/sqlite/undo/net_changes.hpp"

@@ -4,9 +4,9 @@
 #include <cmath>
 #include <utility>
 
-#include "core/util/ascii.hpp"
-#include "core/util/digest.hpp"
-#include "core/util/quoting.hpp"
+#include "base/util/ascii.hpp"
+#include "base/util/digest.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/functions/bounded_functions.hpp"
 #include "engines/sqlite/history/recorded_tables.hpp"

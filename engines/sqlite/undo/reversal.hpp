@@ -7,9 +7,9 @@
 // caller must roll back. The settings of the connection are as before in every case.
 #pragma once
 
+#include "base/util/error.hpp"
+#include "base/util/shared_value.hpp"
 #include "core/data/rights.hpp"
-#include "core/util/error.hpp"
-#include "core/util/shared_value.hpp"
 #include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/history/batch_history.hpp"
 #include "engines/sqlite/undo/identity_check.hpp"

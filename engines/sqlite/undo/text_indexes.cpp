@@ -1,7 +1,7 @@
 #include "engines/sqlite/undo/text_indexes.hpp"
 
-#include "core/sql/sql_lexer.hpp"
-#include "core/util/quoting.hpp"
+#include "base/sql/sql_lexer.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/base/statement_text.hpp"
 #include "engines/sqlite/schema/table_list.hpp"

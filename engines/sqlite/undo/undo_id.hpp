@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/util/digest.hpp"
+#include "base/util/digest.hpp"
 
 namespace quorate {
 

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/util/digest.hpp"
+#include "base/util/digest.hpp"
 
 namespace quorate {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/data/value_bytes.hpp"
+#include "base/data/value_bytes.hpp"
 #include "engines/sqlite/values/affinity.hpp"
 
 namespace quorate {

@@ -3,8 +3,8 @@
 // Threads: the connection's.
 #pragma once
 
+#include "base/util/shared_value.hpp"
 #include "core/data/rights.hpp"
-#include "core/util/shared_value.hpp"
 #include "engines/sqlite/base/request_limits.hpp"
 
 struct sqlite3;

@@ -7,7 +7,7 @@
 #include <cmath>
 #include <cstring>
 
-#include "core/sql/sql_lexer.hpp"
+#include "base/sql/sql_lexer.hpp"
 
 namespace quorate {
 namespace {

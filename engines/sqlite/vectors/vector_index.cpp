@@ -6,9 +6,9 @@
 #include <array>
 #include <vector>
 
-#include "core/sql/sql_lexer.hpp"
-#include "core/util/ascii.hpp"
-#include "core/util/quoting.hpp"
+#include "base/sql/sql_lexer.hpp"
+#include "base/util/ascii.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "core/util/digest.hpp"
+#include "base/util/digest.hpp"
 #include "core/volumes/edit_script.hpp"
 #include "core/volumes/volume_bytes.hpp"
 #include "core/volumes/volume_rules.hpp"

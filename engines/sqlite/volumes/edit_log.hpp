@@ -7,7 +7,7 @@
 
 #include <cstdint>
 
-#include "core/data/bytes.hpp"
+#include "base/data/bytes.hpp"
 #include "engines/sqlite/volumes/replay_cache.hpp"
 #include "engines/sqlite/volumes/volume_tables.hpp"
 

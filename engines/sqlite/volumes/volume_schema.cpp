@@ -7,7 +7,7 @@
 #include <span>
 #include <string>
 
-#include "core/storage/disk.hpp"
+#include "base/files/disk.hpp"
 #include "core/volumes/volume_results.hpp"
 #include "engines/sqlite/base/volume_mark.hpp"
 #include "engines/sqlite/pages/layout/page_layout.hpp"

@@ -4,7 +4,7 @@
 #include <filesystem>
 #include <string_view>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 
 // NOLINTNEXTLINE(readability-identifier-naming): the library has named it.
 namespace SQLite {

@@ -2,8 +2,8 @@
 
 #include <sys/stat.h>
 
-#include "core/util/digest.hpp"
-#include "core/util/unix_time.hpp"
+#include "base/util/digest.hpp"
+#include "base/util/unix_time.hpp"
 #include "core/volumes/volume_bytes.hpp"
 #include "core/volumes/volume_rules.hpp"
 #include "engines/sqlite/volumes/volume_changes.hpp"

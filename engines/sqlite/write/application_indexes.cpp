@@ -3,7 +3,7 @@
 #include <string>
 #include <utility>
 
-#include "core/sql/sql_lexer.hpp"
+#include "base/sql/sql_lexer.hpp"
 #include "engines/sqlite/schema/indexes.hpp"
 
 namespace quorate {

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "core/sql/sql_lexer.hpp"
-#include "core/util/quoting.hpp"
+#include "base/sql/sql_lexer.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/statement_text.hpp"
 

@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <memory>
 
-#include "core/sql/sql_words.hpp"
-#include "core/util/ascii.hpp"
-#include "core/util/quoting.hpp"
+#include "base/sql/sql_words.hpp"
+#include "base/util/ascii.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 
 namespace quorate {

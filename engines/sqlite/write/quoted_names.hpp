@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 
 namespace quorate {
 

@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <string>
 
-#include "core/sql/sql_lexer.hpp"
-#include "core/util/memory_budget.hpp"
+#include "base/sql/sql_lexer.hpp"
+#include "base/util/memory_budget.hpp"
 
 namespace quorate {
 namespace {

@@ -11,7 +11,7 @@
 #include <optional>
 #include <string_view>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 
 struct sqlite3;
 

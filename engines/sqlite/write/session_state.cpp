@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <utility>
 
-#include "core/util/quoting.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/common/statement_reach.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/schema/dumped_virtual_table.hpp"

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "core/sql/sql_lexer.hpp"
+#include "base/sql/sql_lexer.hpp"
 #include "engines/common/repetition.hpp"
 #include "engines/common/row_count.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"

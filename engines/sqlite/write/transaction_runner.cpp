@@ -10,9 +10,9 @@
 #include <span>
 #include <string>
 
+#include "base/util/ascii.hpp"
 #include "core/data/series.hpp"
 #include "core/data/turn_step.hpp"
-#include "core/util/ascii.hpp"
 #include "engines/common/repetition.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/functions/repeatable.hpp"

@@ -1,6 +1,6 @@
 #include "server/api/admin/cluster_json.hpp"
 
-#include "core/util/unix_time.hpp"
+#include "base/util/unix_time.hpp"
 #include "server/backup/format/backup_catalog.hpp"
 
 namespace quorate {

@@ -1,7 +1,7 @@
 // Converts the state of the cluster, and the result of comparing its nodes, to JSON.
 #pragma once
 
-#include "common/json/json_tree.hpp"
+#include "base/json/json_tree.hpp"
 #include "core/coordinator/coordinator.hpp"
 #include "server/health/health.hpp"
 

@@ -4,10 +4,10 @@
 #include <optional>
 #include <utility>
 
+#include "base/util/digest.hpp"
+#include "base/util/random_number.hpp"
 #include "common/volumes/fork_name.hpp"
 #include "core/catalog/catalog.hpp"
-#include "core/util/digest.hpp"
-#include "core/util/random_number.hpp"
 #include "server/api/idempotency_header.hpp"
 #include "server/http/await_result.hpp"
 #include "server/http/problem.hpp"

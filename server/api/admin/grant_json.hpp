@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
-#include "common/json/json_tree.hpp"
-#include "common/json/json_value.hpp"
+#include "base/json/json_tree.hpp"
+#include "base/json/json_value.hpp"
 #include "core/cluster/accounts.hpp"
 #include "server/api/admin/database_names.hpp"
 #include "server/json/json_pointer.hpp"

@@ -2,10 +2,10 @@
 #include <limits>
 #include <set>
 
-#include "common/json/json_tree.hpp"
-#include "common/secrets/secrets.hpp"
+#include "base/json/json_tree.hpp"
+#include "base/secrets/secrets.hpp"
+#include "base/util/unix_time.hpp"
 #include "config/setting_values.hpp"
-#include "core/util/unix_time.hpp"
 #include "server/access/account_marks.hpp"
 #include "server/api/admin/account_changes.hpp"
 #include "server/api/admin/admin_handlers.hpp"

@@ -2,8 +2,8 @@
 #include <filesystem>
 #include <memory>
 
-#include "common/json/json_tree.hpp"
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
+#include "base/json/json_tree.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/admin/base_installation.hpp"
 #include "server/api/admin/restore_fork.hpp"

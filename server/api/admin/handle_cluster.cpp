@@ -4,7 +4,7 @@
 #include <array>
 #include <span>
 
-#include "common/json/json_tree.hpp"
+#include "base/json/json_tree.hpp"
 #include "config/setting_values.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/admin/cluster_json.hpp"

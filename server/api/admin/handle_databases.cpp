@@ -3,7 +3,7 @@
 #include <charconv>
 #include <limits>
 
-#include "common/json/json_tree.hpp"
+#include "base/json/json_tree.hpp"
 #include "core/volumes/volume_limit.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/admin/database_arguments.hpp"

@@ -1,9 +1,9 @@
 // GET /v1/cluster/ca, POST /v1/cluster/join-tokens and POST /v1/cluster/join
 #include <algorithm>
 
-#include "common/json/json_tree.hpp"
-#include "common/secrets/secrets.hpp"
-#include "core/util/unix_time.hpp"
+#include "base/json/json_tree.hpp"
+#include "base/secrets/secrets.hpp"
+#include "base/util/unix_time.hpp"
 #include "server/api/admin/account_changes.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/admin/node_admission.hpp"

@@ -1,7 +1,7 @@
 // POST and GET /v1/vacuum
 #include <algorithm>
 
-#include "common/json/json_tree.hpp"
+#include "base/json/json_tree.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/served_database.hpp"

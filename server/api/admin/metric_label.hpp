@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "common/process/escaped_output.hpp"
+#include "base/process/escaped_output.hpp"
 
 namespace quorate {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/util/unix_time.hpp"
+#include "base/util/unix_time.hpp"
 #include "server/api/admin/account_changes.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/http/await_result.hpp"

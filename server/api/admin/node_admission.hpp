@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <optional>
 
-#include "common/json/json_tree.hpp"
+#include "base/json/json_tree.hpp"
 #include "server/api/cluster_services.hpp"
 #include "server/http/http_message.hpp"
 #include "server/joining/admission_records.hpp"

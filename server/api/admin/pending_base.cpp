@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/util/error_reason.hpp"
+#include "base/util/random_number.hpp"
+#include "base/util/running_digest.hpp"
 #include "core/runtime/contention.hpp"
-#include "core/util/error_reason.hpp"
-#include "core/util/random_number.hpp"
-#include "core/util/running_digest.hpp"
 #include "server/http/async_waiting.hpp"
 #include "server/http/await_result.hpp"
 

@@ -4,7 +4,7 @@
 
 #include <utility>
 
-#include "core/storage/disk.hpp"
+#include "base/files/disk.hpp"
 #include "server/api/admin/base_installation.hpp"
 #include "server/http/async_waiting.hpp"
 

@@ -1,6 +1,6 @@
 #include "server/api/admin/user_request.hpp"
 
-#include "core/util/digest.hpp"
+#include "base/util/digest.hpp"
 #include "server/json/request_fields.hpp"
 
 namespace quorate {

@@ -1,8 +1,8 @@
 #include "server/api/ingest/csv_upload.hpp"
 
+#include "base/json/json_tree.hpp"
+#include "base/util/hex.hpp"
 #include "common/csv/csv_survey.hpp"
-#include "common/json/json_tree.hpp"
-#include "core/util/hex.hpp"
 
 namespace quorate {
 namespace {

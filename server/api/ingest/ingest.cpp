@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <boost/asio/this_coro.hpp>
 
-#include "core/util/quoting.hpp"
+#include "base/util/quoting.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/idempotency_header.hpp"
 #include "server/api/pending_result.hpp"

@@ -1,6 +1,6 @@
 #include "server/api/ingest/ingest_options.hpp"
 
-#include "core/text/utf8.hpp"
+#include "base/text/utf8.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/query/query_json.hpp"
 #include "server/http/accepted_media.hpp"

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
+#include "base/util/error.hpp"
 #include "common/csv/row_batch.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

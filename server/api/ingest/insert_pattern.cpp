@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <unordered_set>
 
-#include "core/util/quoting.hpp"
+#include "base/util/quoting.hpp"
 
 namespace quorate {
 namespace {

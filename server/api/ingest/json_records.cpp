@@ -5,10 +5,10 @@
 #include <set>
 #include <utility>
 
-#include "common/json/json_writer.hpp"
+#include "base/json/json_writer.hpp"
+#include "base/util/ascii.hpp"
+#include "base/util/quoting.hpp"
 #include "common/values/primary_key.hpp"
-#include "core/util/ascii.hpp"
-#include "core/util/quoting.hpp"
 #include "server/json/json_column.hpp"
 #include "server/json/parameters_json.hpp"
 

@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
+#include "base/json/json_value.hpp"
 #include "common/csv/column_names.hpp"
 #include "common/csv/csv_layout.hpp"
-#include "common/json/json_value.hpp"
 #include "common/values/column_conversion.hpp"
 #include "server/api/ingest/ingest_reader.hpp"
 #include "server/api/ingest/insert_pattern.hpp"

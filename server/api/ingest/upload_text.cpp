@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "core/text/encodings.hpp"
-#include "core/text/line_ends.hpp"
+#include "base/text/encodings.hpp"
+#include "base/text/line_ends.hpp"
 
 namespace quorate {
 

@@ -5,7 +5,7 @@
 #include <limits>
 #include <string>
 
-#include "core/text/text_decoder.hpp"
+#include "base/text/text_decoder.hpp"
 #include "server/http/body_source.hpp"
 #include "server/http/http_message.hpp"
 

@@ -2,9 +2,9 @@
 
 #include <cmath>
 
+#include "base/json/base64.hpp"
+#include "base/text/utf8.hpp"
 #include "common/csv/csv_writer.hpp"
-#include "common/json/base64.hpp"
-#include "core/text/utf8.hpp"
 
 namespace quorate {
 namespace {

@@ -1,6 +1,6 @@
 #include "server/api/transactions/keyed_request.hpp"
 
-#include "core/util/digest.hpp"
+#include "base/util/digest.hpp"
 #include "server/api/idempotency_header.hpp"
 
 namespace quorate {

@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <chrono>
 
-#include "common/secrets/secrets.hpp"
+#include "base/secrets/secrets.hpp"
+#include "base/sql/sql_words.hpp"
+#include "base/util/random_number.hpp"
+#include "base/util/unix_time.hpp"
 #include "core/data/commit_key.hpp"
 #include "core/data/turn_step.hpp"
-#include "core/sql/sql_words.hpp"
-#include "core/util/random_number.hpp"
-#include "core/util/unix_time.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/idempotency_header.hpp"
 #include "server/api/transactions/transaction_fate.hpp"

@@ -2,7 +2,7 @@
 
 #include <optional>
 
-#include "common/json/base64.hpp"
+#include "base/json/base64.hpp"
 #include "core/cluster/database_info.hpp"
 #include "core/wire/chunk_compression.hpp"
 

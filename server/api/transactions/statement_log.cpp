@@ -4,9 +4,9 @@
 #include <iterator>
 #include <utility>
 
+#include "base/util/unix_time.hpp"
 #include "core/cluster/database_info.hpp"
 #include "core/data/turn_step.hpp"
-#include "core/util/unix_time.hpp"
 #include "server/api/transactions/state_token.hpp"
 
 namespace quorate {

@@ -5,7 +5,7 @@
 #include <span>
 #include <string>
 
-#include "common/json/json_writer.hpp"
+#include "base/json/json_writer.hpp"
 #include "core/cluster/cluster_config.hpp"
 #include "core/coordinator/coordinator.hpp"
 #include "core/data/transaction.hpp"

@@ -10,9 +10,9 @@
 #include <utility>
 #include <vector>
 
+#include "base/util/random_number.hpp"
 #include "core/coordinator/table_renames.hpp"
 #include "core/data/series.hpp"
-#include "core/util/random_number.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/idempotency_header.hpp"
 #include "server/api/transactions/transaction_json.hpp"

@@ -8,7 +8,7 @@
 #include <optional>
 #include <string>
 
-#include "common/json/json_writer.hpp"
+#include "base/json/json_writer.hpp"
 #include "server/access/shared_slots.hpp"
 #include "server/api/line_reader.hpp"
 #include "server/api/served_database.hpp"

@@ -5,9 +5,9 @@
 #include <utility>
 #include <vector>
 
+#include "base/sql/sql_words.hpp"
+#include "base/util/ascii.hpp"
 #include "core/data/series.hpp"
-#include "core/sql/sql_words.hpp"
-#include "core/util/ascii.hpp"
 
 namespace quorate {
 namespace {

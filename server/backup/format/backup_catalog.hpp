@@ -25,8 +25,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/util/digest.hpp"
 #include "core/consensus/types.hpp"
-#include "core/util/digest.hpp"
 #include "server/backup/stores/backup_store.hpp"
 
 namespace quorate {

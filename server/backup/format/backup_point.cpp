@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <ranges>
 
-#include "core/util/error_reason.hpp"
+#include "base/util/error_reason.hpp"
 #include "server/backup/format/clock_check.hpp"
 #include "server/backup/format/log_cutter.hpp"
 

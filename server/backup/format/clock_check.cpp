@@ -4,7 +4,7 @@
 #include <set>
 #include <span>
 
-#include "core/util/unix_time.hpp"
+#include "base/util/unix_time.hpp"
 #include "server/backup/format/log_cutter.hpp"
 
 namespace quorate {

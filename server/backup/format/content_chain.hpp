@@ -6,9 +6,9 @@
 #include <string>
 #include <utility>
 
+#include "base/util/digest.hpp"
+#include "base/util/error.hpp"
 #include "core/consensus/types.hpp"
-#include "core/util/digest.hpp"
-#include "core/util/error.hpp"
 #include "engines/common/value_digest.hpp"
 
 namespace quorate {

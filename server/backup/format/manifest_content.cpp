@@ -1,6 +1,6 @@
 #include "server/backup/format/manifest_content.hpp"
 
-#include "core/data/bytes.hpp"
+#include "base/data/bytes.hpp"
 
 namespace quorate {
 namespace {

@@ -4,9 +4,9 @@
 #include <ranges>
 #include <utility>
 
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
+#include "base/util/random_number.hpp"
 #include "core/storage/space_reserve.hpp"
-#include "core/util/random_number.hpp"
 #include "server/backup/restoring/database_rebuilder.hpp"
 #include "server/backup/restoring/later_revocations.hpp"
 #include "server/cluster/database_files.hpp"

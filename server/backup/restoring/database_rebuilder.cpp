@@ -4,8 +4,8 @@
 #include <ranges>
 #include <utility>
 
+#include "base/files/file.hpp"
 #include "core/catalog/database_meta.hpp"
-#include "core/storage/file.hpp"
 #include "server/backup/format/backup_point.hpp"
 #include "server/backup/restoring/database_replay.hpp"
 #include "server/cluster/database_files.hpp"

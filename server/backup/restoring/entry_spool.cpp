@@ -2,8 +2,8 @@
 
 #include <fstream>
 
+#include "base/files/file.hpp"
 #include "core/cluster/database_info.hpp"
-#include "core/storage/file.hpp"
 #include "core/storage/file_log_store.hpp"
 #include "core/storage/space_reserve.hpp"
 

@@ -8,8 +8,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/util/error.hpp"
 #include "core/consensus/types.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

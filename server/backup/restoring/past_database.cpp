@@ -5,10 +5,10 @@
 #include <thread>
 #include <utility>
 
+#include "base/util/unix_time.hpp"
+#include "base/util/waiting.hpp"
 #include "core/cluster/database_info.hpp"
 #include "core/storage/backed_up.hpp"
-#include "core/util/unix_time.hpp"
-#include "core/util/waiting.hpp"
 #include "server/backup/restoring/backup_restore.hpp"
 
 namespace quorate {

@@ -16,9 +16,9 @@
 #include <utility>
 #include <vector>
 
-#include "core/util/digest.hpp"
-#include "core/util/unix_time.hpp"
-#include "core/util/waiting.hpp"
+#include "base/util/digest.hpp"
+#include "base/util/unix_time.hpp"
+#include "base/util/waiting.hpp"
 
 namespace quorate {
 namespace {

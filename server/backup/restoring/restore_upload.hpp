@@ -10,8 +10,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/files/disk.hpp"
 #include "core/storage/database_policy.hpp"
-#include "core/storage/disk.hpp"
 #include "server/backup/restoring/upload_place.hpp"
 
 namespace quorate {

@@ -2,11 +2,11 @@
 
 #include <utility>
 
+#include "base/util/random_number.hpp"
 #include "core/catalog/catalog_file.hpp"
 #include "core/catalog/database_meta.hpp"
 #include "core/catalog/state_in_main.hpp"
 #include "core/storage/file_log_store.hpp"
-#include "core/util/random_number.hpp"
 #include "server/backup/format/manifest_content.hpp"
 #include "server/cluster/node_databases.hpp"
 

@@ -4,8 +4,8 @@
 
 #include <stdexcept>
 
-#include "core/text/text_file.hpp"
-#include "core/util/hex.hpp"
+#include "base/text/text_file.hpp"
+#include "base/util/hex.hpp"
 
 namespace quorate {
 namespace {

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 #include "server/backup/stores/backup_key.hpp"
 
 namespace quorate {

@@ -2,9 +2,9 @@
 
 #include <tuple>
 
+#include "base/files/file.hpp"
+#include "base/util/random_number.hpp"
 #include "core/cluster/database_info.hpp"
-#include "core/storage/file.hpp"
-#include "core/util/random_number.hpp"
 
 namespace quorate {
 

@@ -4,9 +4,9 @@
 #include <cerrno>
 #include <fstream>
 
-#include "core/storage/disk.hpp"
-#include "core/storage/durable_directories.hpp"
-#include "core/storage/file.hpp"
+#include "base/files/disk.hpp"
+#include "base/files/durable_directories.hpp"
+#include "base/files/file.hpp"
 #include "core/storage/space_reserve.hpp"
 #include "server/cluster/file_access.hpp"
 

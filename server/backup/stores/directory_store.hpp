@@ -3,8 +3,8 @@
 
 #include <filesystem>
 
+#include "base/util/random_number.hpp"
 #include "core/cluster/membership.hpp"
-#include "core/util/random_number.hpp"
 #include "server/backup/stores/backup_store.hpp"
 
 namespace quorate {

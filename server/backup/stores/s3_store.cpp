@@ -4,12 +4,12 @@
 #include <charconv>
 #include <set>
 
-#include "common/json/base64.hpp"
-#include "core/util/backoff.hpp"
-#include "core/util/hex.hpp"
-#include "core/util/percent_encoding.hpp"
-#include "core/util/random_number.hpp"
-#include "core/util/waiting.hpp"
+#include "base/json/base64.hpp"
+#include "base/util/backoff.hpp"
+#include "base/util/hex.hpp"
+#include "base/util/percent_encoding.hpp"
+#include "base/util/random_number.hpp"
+#include "base/util/waiting.hpp"
 #include "server/backup/stores/aws/aws_signature.hpp"
 #include "server/backup/stores/aws/s3_errors.hpp"
 #include "server/backup/stores/aws/xml_texts.hpp"

@@ -4,7 +4,7 @@
 
 #include <functional>
 
-#include "common/http/http_fetch.hpp"
+#include "base/http/http_fetch.hpp"
 #include "server/backup/stores/aws/aws_credentials.hpp"
 #include "server/backup/stores/aws/s3_address.hpp"
 #include "server/backup/stores/backup_store.hpp"

@@ -4,9 +4,9 @@
 
 #include <algorithm>
 
+#include "base/util/backoff.hpp"
+#include "base/util/unix_time.hpp"
 #include "core/storage/backed_up.hpp"
-#include "core/util/backoff.hpp"
-#include "core/util/unix_time.hpp"
 
 namespace quorate {
 namespace {

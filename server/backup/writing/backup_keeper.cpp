@@ -5,9 +5,9 @@
 #include <algorithm>
 #include <ranges>
 
+#include "base/util/unix_time.hpp"
 #include "core/storage/backed_up.hpp"
 #include "core/storage/file_log_store.hpp"
-#include "core/util/unix_time.hpp"
 #include "server/backup/writing/backup_expiry.hpp"
 
 namespace quorate {

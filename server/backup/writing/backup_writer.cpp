@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
+#include "base/util/unix_time.hpp"
 #include "core/storage/backed_up.hpp"
-#include "core/util/unix_time.hpp"
 #include "server/backup/writing/backup_expiry.hpp"
 
 namespace quorate {

@@ -5,10 +5,10 @@
 #include <algorithm>
 #include <functional>
 
+#include "base/util/random_number.hpp"
+#include "base/util/unix_time.hpp"
 #include "core/cluster/membership.hpp"
 #include "core/storage/backed_up.hpp"
-#include "core/util/random_number.hpp"
-#include "core/util/unix_time.hpp"
 
 namespace quorate {
 namespace {

@@ -1,8 +1,8 @@
 #include "server/backup/writing/roster_keeper.hpp"
 
+#include "base/util/waiting.hpp"
 #include "core/coordinator/blocking_call.hpp"
 #include "core/history/history_query.hpp"
-#include "core/util/waiting.hpp"
 #include "server/backup/writing/backup_roster.hpp"
 
 namespace quorate {

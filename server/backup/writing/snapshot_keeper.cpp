@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "core/util/unix_time.hpp"
+#include "base/util/unix_time.hpp"
 #include "server/backup/writing/backup_expiry.hpp"
 
 namespace quorate {

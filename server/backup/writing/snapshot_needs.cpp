@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "core/util/backoff.hpp"
+#include "base/util/backoff.hpp"
 
 namespace quorate {
 

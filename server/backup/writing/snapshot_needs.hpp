@@ -9,7 +9,7 @@
 #include <map>
 #include <optional>
 
-#include "core/util/waiting.hpp"
+#include "base/util/waiting.hpp"
 #include "server/backup/format/backup_catalog.hpp"
 
 namespace quorate {

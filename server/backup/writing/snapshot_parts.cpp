@@ -4,7 +4,7 @@
 #include <fstream>
 #include <future>
 
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
 #include "core/storage/space_reserve.hpp"
 #include "engines/sqlite/import/snapshot_file.hpp"
 #include "server/backup/format/log_cutter.hpp"

@@ -9,8 +9,8 @@
 #include <span>
 #include <utility>
 
+#include "base/util/error.hpp"
 #include "core/consensus/types.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

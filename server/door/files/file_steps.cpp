@@ -4,8 +4,8 @@
 
 #include <string>
 
-#include "core/storage/links.hpp"
-#include "core/util/percent_encoding.hpp"
+#include "base/files/links.hpp"
+#include "base/util/percent_encoding.hpp"
 #include "engines/sqlite/connection/sqlite_setup.hpp"
 
 namespace quorate::door {

@@ -4,7 +4,7 @@
 #include <limits>
 #include <utility>
 
-#include "core/util/quoting.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "server/door/rows/row_hash.hpp"
 

@@ -3,7 +3,7 @@
 #include <SQLiteCpp/Backup.h>
 #include <sqlite3.h>
 
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
 #include "core/storage/paced_writeback.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/schema/indexes.hpp"

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <string>
 
-#include "core/data/value_bytes.hpp"
+#include "base/data/value_bytes.hpp"
 #include "server/door/rows/table_shape.hpp"
 
 namespace quorate {

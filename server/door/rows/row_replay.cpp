@@ -4,9 +4,9 @@
 #include <iterator>
 #include <utility>
 
+#include "base/files/file.hpp"
+#include "base/files/links.hpp"
 #include "core/replica/replica_restore.hpp"
-#include "core/storage/file.hpp"
-#include "core/storage/links.hpp"
 #include "core/storage/snapshot_files.hpp"
 #include "core/wire/outcome_codec.hpp"
 #include "core/writing/held_batch.hpp"

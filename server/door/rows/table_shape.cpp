@@ -6,8 +6,8 @@
 #include <algorithm>
 #include <initializer_list>
 
-#include "core/util/ascii.hpp"
-#include "core/util/quoting.hpp"
+#include "base/util/ascii.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/schema/indexes.hpp"

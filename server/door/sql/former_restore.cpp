@@ -3,11 +3,11 @@
 #include <SQLiteCpp/Column.h>
 #include <sqlite3.h>
 
+#include "base/files/disk.hpp"
+#include "base/files/file.hpp"
+#include "base/files/links.hpp"
+#include "base/util/running_digest.hpp"
 #include "core/cluster/membership.hpp"
-#include "core/storage/disk.hpp"
-#include "core/storage/file.hpp"
-#include "core/storage/links.hpp"
-#include "core/util/running_digest.hpp"
 #include "server/door/sql/sql_runner.hpp"
 
 namespace quorate::door {

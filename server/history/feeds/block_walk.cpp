@@ -2,8 +2,8 @@
 // filters, and numbers the events. Blocks, so it runs in a lane unless the block is tiny.
 #include <algorithm>
 
+#include "base/util/ascii.hpp"
 #include "core/history/history_time.hpp"
-#include "core/util/ascii.hpp"
 #include "engines/sqlite/base/request_limits.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/history_access.hpp"

@@ -4,8 +4,8 @@
 #include <memory>
 #include <utility>
 
+#include "base/util/error_reason.hpp"
 #include "core/cluster/database_info.hpp"
-#include "core/util/error_reason.hpp"
 
 namespace quorate {
 namespace {

@@ -5,7 +5,7 @@
 #include <limits>
 #include <utility>
 
-#include "core/util/quoting.hpp"
+#include "base/util/quoting.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/query/result_body.hpp"
 #include "server/history/feeds/change_hub.hpp"

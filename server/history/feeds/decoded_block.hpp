@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "common/json/json_writer.hpp"
+#include "base/json/json_writer.hpp"
 #include "core/history/history_block.hpp"
 #include "core/history/history_query.hpp"
 #include "server/history/feeds/subscriber_memory.hpp"

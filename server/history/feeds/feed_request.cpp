@@ -5,7 +5,7 @@
 #include <ranges>
 #include <set>
 
-#include "core/util/whole_number.hpp"
+#include "base/util/whole_number.hpp"
 #include "server/api/handler_tools.hpp"
 
 namespace quorate {

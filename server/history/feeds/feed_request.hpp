@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "common/json/json_writer.hpp"
+#include "base/json/json_writer.hpp"
 #include "core/cluster/cluster_config.hpp"
 #include "server/history/feed_position.hpp"
 #include "server/http/http_message.hpp"

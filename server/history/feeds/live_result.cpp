@@ -2,7 +2,7 @@
 
 #include <optional>
 
-#include "core/data/value_bytes.hpp"
+#include "base/data/value_bytes.hpp"
 
 namespace quorate {
 namespace {

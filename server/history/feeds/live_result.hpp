@@ -4,8 +4,8 @@
 #include <cstdint>
 #include <memory>
 
+#include "base/util/digest.hpp"
 #include "core/data/answers.hpp"
-#include "core/util/digest.hpp"
 #include "server/api/query/query_json.hpp"
 #include "server/history/feeds/outgoing_text.hpp"
 

@@ -7,8 +7,8 @@
 #include <stdexcept>
 #include <utility>
 
+#include "base/util/ascii.hpp"
 #include "common/values/spelled_date.hpp"
-#include "core/util/ascii.hpp"
 #include "engines/sqlite/base/request_limits.hpp"
 #include "engines/sqlite/values/affinity.hpp"
 #include "engines/sqlite/values/conversions.hpp"

@@ -1,8 +1,8 @@
 // GET /v1/shape
 #include <utility>
 
-#include "core/util/error_reason.hpp"
-#include "core/util/unix_time.hpp"
+#include "base/util/error_reason.hpp"
+#include "base/util/unix_time.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/history_access.hpp"
 #include "server/api/served_database.hpp"

@@ -4,7 +4,7 @@
 #include <functional>
 #include <utility>
 
-#include "core/util/quoting.hpp"
+#include "base/util/quoting.hpp"
 
 namespace quorate {
 namespace {

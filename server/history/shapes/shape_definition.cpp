@@ -5,11 +5,11 @@
 #include <set>
 #include <utility>
 
-#include "common/json/json_tree.hpp"
-#include "common/json/json_writer.hpp"
-#include "core/util/digest.hpp"
-#include "core/util/quoting.hpp"
-#include "core/util/whole_number.hpp"
+#include "base/json/json_tree.hpp"
+#include "base/json/json_writer.hpp"
+#include "base/util/digest.hpp"
+#include "base/util/quoting.hpp"
+#include "base/util/whole_number.hpp"
 #include "server/history/shapes/where_parser.hpp"
 
 namespace quorate {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/json/json_writer.hpp"
-#include "core/util/quoting.hpp"
+#include "base/json/json_writer.hpp"
+#include "base/util/quoting.hpp"
 
 namespace quorate {
 namespace {

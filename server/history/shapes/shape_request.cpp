@@ -3,9 +3,9 @@
 #include <set>
 #include <utility>
 
-#include "core/sql/sql_lexer.hpp"
-#include "core/util/quoting.hpp"
-#include "core/util/whole_number.hpp"
+#include "base/sql/sql_lexer.hpp"
+#include "base/util/quoting.hpp"
+#include "base/util/whole_number.hpp"
 
 namespace quorate {
 namespace {

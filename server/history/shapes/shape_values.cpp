@@ -6,13 +6,13 @@
 #include <cmath>
 #include <utility>
 
-#include "common/json/json_tree.hpp"
-#include "common/json/json_writer.hpp"
+#include "base/json/json_tree.hpp"
+#include "base/json/json_writer.hpp"
+#include "base/text/utf8.hpp"
+#include "base/util/ascii.hpp"
+#include "base/util/hex.hpp"
+#include "base/util/quoting.hpp"
 #include "common/values/shown_cell.hpp"
-#include "core/text/utf8.hpp"
-#include "core/util/ascii.hpp"
-#include "core/util/hex.hpp"
-#include "core/util/quoting.hpp"
 
 namespace quorate {
 namespace {

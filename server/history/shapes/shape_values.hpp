@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/data/value_bytes.hpp"
+#include "base/data/value_bytes.hpp"
 
 namespace quorate {
 

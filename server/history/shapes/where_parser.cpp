@@ -6,8 +6,8 @@
 #include <set>
 #include <utility>
 
-#include "core/sql/sql_lexer.hpp"
-#include "core/util/quoting.hpp"
+#include "base/sql/sql_lexer.hpp"
+#include "base/util/quoting.hpp"
 #include "server/history/shapes/where_constants.hpp"
 
 namespace quorate {

@@ -2,8 +2,8 @@
 #include <limits>
 #include <utility>
 
+#include "base/util/random_number.hpp"
 #include "core/commands/command.hpp"
-#include "core/util/random_number.hpp"
 #include "engines/sqlite/undo/undo_id.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/history_access.hpp"

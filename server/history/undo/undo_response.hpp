@@ -5,7 +5,7 @@
 #include <functional>
 #include <string>
 
-#include "common/json/json_writer.hpp"
+#include "base/json/json_writer.hpp"
 #include "core/coordinator/database.hpp"
 #include "core/history/undo_commands.hpp"
 #include "server/api/router.hpp"

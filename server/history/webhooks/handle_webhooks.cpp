@@ -2,8 +2,8 @@
 #include <set>
 #include <utility>
 
-#include "common/json/json_tree.hpp"
-#include "common/secrets/secrets.hpp"
+#include "base/json/json_tree.hpp"
+#include "base/secrets/secrets.hpp"
 #include "core/commands/command.hpp"
 #include "core/history/history_time.hpp"
 #include "server/api/handler_tools.hpp"

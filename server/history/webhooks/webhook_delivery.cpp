@@ -6,11 +6,11 @@
 #include <exception>
 #include <utility>
 
-#include "core/util/backoff.hpp"
-#include "core/util/error_reason.hpp"
-#include "core/util/random_number.hpp"
-#include "core/util/unix_time.hpp"
-#include "core/util/version.hpp"
+#include "base/util/backoff.hpp"
+#include "base/util/error_reason.hpp"
+#include "base/util/random_number.hpp"
+#include "base/util/unix_time.hpp"
+#include "base/util/version.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/history/feeds/change_hub.hpp"
 #include "server/history/webhooks/webhook_signature.hpp"

@@ -2,10 +2,10 @@
 
 #include <utility>
 
+#include "base/util/digest.hpp"
+#include "base/util/unix_time.hpp"
+#include "base/util/whole_number.hpp"
 #include "core/history/history_time.hpp"
-#include "core/util/digest.hpp"
-#include "core/util/unix_time.hpp"
-#include "core/util/whole_number.hpp"
 #include "server/history/change_json.hpp"
 #include "server/history/position_stamp.hpp"
 

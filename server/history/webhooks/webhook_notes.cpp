@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/json/json_tree.hpp"
+#include "base/json/json_tree.hpp"
 
 namespace quorate {
 namespace {

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-#include "common/json/json_writer.hpp"
+#include "base/json/json_writer.hpp"
 #include "core/history/history_query.hpp"
 #include "server/api/history_access.hpp"
 #include "server/history/feed_position.hpp"

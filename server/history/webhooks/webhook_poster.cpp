@@ -4,7 +4,7 @@
 #include <array>
 #include <utility>
 
-#include "common/http/system_ca_file.hpp"
+#include "base/http/system_ca_file.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/http/await_result.hpp"
 

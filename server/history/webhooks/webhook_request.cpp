@@ -4,7 +4,7 @@
 #include <limits>
 #include <utility>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 #include "server/history/webhooks/webhook_signature.hpp"
 #include "server/json/request_fields.hpp"
 

@@ -7,8 +7,8 @@
 #include <string_view>
 #include <vector>
 
-#include "common/json/json_writer.hpp"
-#include "core/util/error.hpp"
+#include "base/json/json_writer.hpp"
+#include "base/util/error.hpp"
 #include "server/history/feed_position.hpp"
 #include "server/json/json_reader.hpp"
 

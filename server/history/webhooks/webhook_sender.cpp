@@ -9,8 +9,8 @@
 #include <set>
 #include <utility>
 
+#include "base/util/unix_time.hpp"
 #include "core/commands/command.hpp"
-#include "core/util/unix_time.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/history/database_marks.hpp"
 #include "server/http/async_waiting.hpp"

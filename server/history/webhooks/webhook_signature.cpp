@@ -2,7 +2,7 @@
 
 #include <sodium.h>
 
-#include "common/json/base64.hpp"
+#include "base/json/base64.hpp"
 
 namespace quorate {
 namespace {

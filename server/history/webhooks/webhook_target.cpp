@@ -6,7 +6,7 @@
 #include <optional>
 #include <string_view>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 #include "server/tls/tls_context.hpp"
 
 namespace quorate {

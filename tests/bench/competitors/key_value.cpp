@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "common/json/base64.hpp"
+#include "base/json/base64.hpp"
 #include "tests/bench/workloads.hpp"
 
 namespace quorate::bench {

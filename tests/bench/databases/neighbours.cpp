@@ -9,7 +9,7 @@
 #include <stdexcept>
 #include <thread>
 
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
 #include "tests/bench/databases/parts.hpp"
 #include "tests/bench/databases/tenants.hpp"
 #include "tests/bench/http.hpp"

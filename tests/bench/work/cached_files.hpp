@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
 
 namespace quorate::bench {
 

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "core/data/value.hpp"
-#include "core/util/error.hpp"
+#include "base/data/value.hpp"
+#include "base/util/error.hpp"
 #include "engines/common/parameter_binding.hpp"
 
 namespace quorate {

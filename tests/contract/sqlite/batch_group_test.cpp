@@ -6,7 +6,7 @@
 #include <cerrno>
 #include <random>
 
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
 #include "core/storage/group_committer.hpp"
 #include "engines/sqlite/pages/layout/page_changes.hpp"
 #include "engines/sqlite/pages/layout/recent_pages.hpp"

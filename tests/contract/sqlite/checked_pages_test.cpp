@@ -1,5 +1,5 @@
 // Tests that pages are checked against the commit that their reader sees.
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
 #include "engines/sqlite/pages/checks/page_ledger.hpp"
 #include "engines/sqlite/pages/layout/page_stamp.hpp"
 #include "tests/contract/support.hpp"

@@ -9,7 +9,7 @@
 
 #include <fstream>
 
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
 #include "core/storage/prepared_batch.hpp"
 #include "engines/registry.hpp"
 #include "engines/sqlite/pages/files/write_ahead_log.hpp"

@@ -6,7 +6,7 @@
 #include <cerrno>
 #include <chrono>
 
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
 #include "tests/contract/support.hpp"
 
 namespace {

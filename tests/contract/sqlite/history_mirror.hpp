@@ -9,9 +9,9 @@
 #include <string>
 #include <utility>
 
+#include "base/util/quoting.hpp"
 #include "core/history/history_block.hpp"
 #include "core/storage/engine.hpp"
-#include "core/util/quoting.hpp"
 
 namespace quorate::testing {
 

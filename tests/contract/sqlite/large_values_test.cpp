@@ -1,8 +1,8 @@
 // Tests the short cuts of large values: new pages that bypass the WAL, and bases that are not
 // copied.
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
+#include "base/util/running_digest.hpp"
 #include "core/storage/snapshot_files.hpp"
-#include "core/util/running_digest.hpp"
 #include "tests/contract/sqlite/foreign_files.hpp"
 
 namespace quorate::testing {

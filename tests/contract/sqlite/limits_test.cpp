@@ -2,8 +2,8 @@
 #include <atomic>
 #include <chrono>
 
+#include "base/util/memory_budget.hpp"
 #include "core/storage/prepared_batch.hpp"
-#include "core/util/memory_budget.hpp"
 #include "engines/common/parameter_binding.hpp"
 #include "tests/contract/support.hpp"
 

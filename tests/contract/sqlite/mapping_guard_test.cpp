@@ -6,7 +6,7 @@
 
 #include <cstring>
 
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
 #include "engines/sqlite/base/mapping_guard.hpp"
 #include "tests/contract/support.hpp"
 

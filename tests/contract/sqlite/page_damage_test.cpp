@@ -2,7 +2,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
 #include "tests/contract/sqlite/foreign_files.hpp"
 
 namespace quorate::testing {

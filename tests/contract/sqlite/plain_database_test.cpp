@@ -4,7 +4,7 @@
 #include <iterator>
 #include <thread>
 
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
 #include "engines/sqlite/read/database_inspection.hpp"
 #include "tests/contract/sqlite/foreign_files.hpp"
 

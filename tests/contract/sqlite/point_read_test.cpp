@@ -1,6 +1,6 @@
 #include "engines/sqlite/statement/point_read.hpp"
 
-#include "core/util/memory_budget.hpp"
+#include "base/util/memory_budget.hpp"
 #include "engines/sqlite/connection/connection.hpp"
 #include "tests/contract/support.hpp"
 

@@ -2,9 +2,9 @@
 
 #include <utility>
 
-#include "core/data/value_bytes.hpp"
-#include "core/storage/disk.hpp"
-#include "core/storage/file.hpp"
+#include "base/data/value_bytes.hpp"
+#include "base/files/disk.hpp"
+#include "base/files/file.hpp"
 
 namespace quorate::example {
 namespace {

@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/util/persistent_map.hpp"
 #include "core/storage/cluster_meta.hpp"
-#include "core/util/persistent_map.hpp"
 
 namespace quorate::example {
 

@@ -1,7 +1,7 @@
 #include "tests/unit/example/counter_engine.hpp"
 
-#include "core/storage/disk.hpp"
-#include "core/util/ascii.hpp"
+#include "base/files/disk.hpp"
+#include "base/util/ascii.hpp"
 #include "engines/common/query_parts.hpp"
 #include "engines/common/result_budget.hpp"
 #include "engines/common/row_count.hpp"

@@ -2,9 +2,9 @@
 // changes them on several threads. Like a process of the simulation, it is never destroyed.
 #pragma once
 
+#include "base/util/stall_watch.hpp"
 #include "clients/volume/host/hosted_application.hpp"
 #include "clients/volume/kernel/volume_calls.hpp"
-#include "core/host/stall_watch.hpp"
 #include "tests/volume/sim/history.hpp"
 #include "tests/volume/sim/plan.hpp"
 #include "tests/volume/sim/system.hpp"

@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "common/json/json_tree.hpp"
+#include "base/json/json_tree.hpp"
 
 namespace quorate::volume::simulation {
 namespace {

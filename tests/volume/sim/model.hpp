@@ -7,8 +7,8 @@
 #include <memory>
 #include <string>
 
+#include "base/util/digest.hpp"
 #include "clients/volume/tree/volume_tree.hpp"
-#include "core/util/digest.hpp"
 
 namespace quorate::volume::simulation {
 

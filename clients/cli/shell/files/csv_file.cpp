@@ -5,9 +5,9 @@
 #include <system_error>
 #include <utility>
 
+#include "base/json/json_writer.hpp"
 #include "clients/cli/terminal/progress.hpp"
 #include "common/csv/csv_survey.hpp"
-#include "common/json/json_writer.hpp"
 
 namespace quorate {
 namespace {

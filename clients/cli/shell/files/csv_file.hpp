@@ -8,8 +8,8 @@
 #include <optional>
 #include <string>
 
+#include "base/text/text_file.hpp"
 #include "common/csv/csv_loader.hpp"
-#include "core/text/text_file.hpp"
 
 namespace quorate {
 

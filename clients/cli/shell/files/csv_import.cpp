@@ -6,10 +6,10 @@
 #include <iostream>
 #include <utility>
 
+#include "base/util/quoting.hpp"
 #include "clients/cli/shell/files/csv_file.hpp"
 #include "clients/cli/shell/files/import_target.hpp"
 #include "clients/cli/terminal/progress.hpp"
-#include "core/util/quoting.hpp"
 
 namespace quorate {
 namespace {

@@ -2,11 +2,11 @@
 
 #include <algorithm>
 
+#include "base/sql/sql_words.hpp"
+#include "base/sql/table_constraints.hpp"
+#include "base/util/quoting.hpp"
 #include "clients/cli/shell/files/unfit_rows.hpp"
 #include "clients/cli/shell/printing/sql_literal.hpp"
-#include "core/sql/sql_words.hpp"
-#include "core/sql/table_constraints.hpp"
-#include "core/util/quoting.hpp"
 
 namespace quorate {
 namespace {

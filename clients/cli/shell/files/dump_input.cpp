@@ -4,10 +4,10 @@
 #include <optional>
 #include <utility>
 
+#include "base/sql/sql_lexer.hpp"
 #include "clients/cli/terminal/progress.hpp"
 #include "clients/cpp/script_upload.hpp"
 #include "common/dumps/dump_survey.hpp"
-#include "core/sql/sql_lexer.hpp"
 
 namespace quorate {
 namespace {

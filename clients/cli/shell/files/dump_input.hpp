@@ -7,9 +7,9 @@
 #include <string>
 #include <string_view>
 
+#include "base/sql/sql_lexer.hpp"
+#include "base/text/text_file.hpp"
 #include "clients/cpp/api_client.hpp"
-#include "core/sql/sql_lexer.hpp"
-#include "core/text/text_file.hpp"
 
 namespace quorate {
 

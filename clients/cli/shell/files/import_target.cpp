@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
+#include "base/util/quoting.hpp"
+#include "base/util/random_number.hpp"
 #include "clients/cli/shell/printing/result_printer.hpp"
-#include "core/util/quoting.hpp"
-#include "core/util/random_number.hpp"
 
 namespace quorate {
 

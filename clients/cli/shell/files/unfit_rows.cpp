@@ -2,8 +2,8 @@
 
 #include <string_view>
 
-#include "core/sql/table_constraints.hpp"
-#include "core/util/quoting.hpp"
+#include "base/sql/table_constraints.hpp"
+#include "base/util/quoting.hpp"
 
 namespace quorate {
 namespace {

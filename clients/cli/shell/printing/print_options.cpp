@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/util/whole_number.hpp"
+#include "base/util/whole_number.hpp"
 
 namespace quorate {
 

@@ -5,11 +5,11 @@
 #include <set>
 #include <utility>
 
+#include "base/json/base64.hpp"
+#include "base/process/escaped_output.hpp"
+#include "base/util/hex.hpp"
 #include "clients/cli/shell/printing/plain_tables.hpp"
 #include "clients/cli/shell/printing/sql_literal.hpp"
-#include "common/json/base64.hpp"
-#include "common/process/escaped_output.hpp"
-#include "core/util/hex.hpp"
 
 namespace quorate {
 namespace {

@@ -6,11 +6,11 @@
 #include <string>
 #include <vector>
 
+#include "base/json/json_tree.hpp"
 #include "clients/cli/shell/printing/print_options.hpp"
 #include "clients/cli/shell/printing/shell_output.hpp"
 #include "clients/cli/terminal/text_table.hpp"
 #include "common/csv/csv_writer.hpp"
-#include "common/json/json_tree.hpp"
 
 namespace quorate {
 

@@ -7,8 +7,8 @@
 #include <system_error>
 #include <utility>
 
+#include "base/process/escaped_output.hpp"
 #include "clients/cli/terminal/terminal.hpp"
-#include "common/process/escaped_output.hpp"
 
 namespace quorate {
 namespace {

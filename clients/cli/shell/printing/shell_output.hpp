@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/util/error.hpp"
 #include "clients/cli/terminal/pager.hpp"
-#include "core/util/error.hpp"
 
 namespace quorate {
 

@@ -2,10 +2,10 @@
 
 #include <algorithm>
 
+#include "base/json/base64.hpp"
+#include "base/util/hex.hpp"
+#include "base/util/quoting.hpp"
 #include "clients/cli/shell/printing/result_printer.hpp"
-#include "common/json/base64.hpp"
-#include "core/util/hex.hpp"
-#include "core/util/quoting.hpp"
 
 namespace quorate {
 namespace {

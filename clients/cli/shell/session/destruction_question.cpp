@@ -7,7 +7,7 @@
 #include <iostream>
 #include <set>
 
-#include "core/util/quoting.hpp"
+#include "base/util/quoting.hpp"
 
 namespace quorate {
 namespace {

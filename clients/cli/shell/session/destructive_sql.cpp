@@ -1,7 +1,7 @@
 #include "clients/cli/shell/session/destructive_sql.hpp"
 
+#include "base/util/quoting.hpp"
 #include "clients/cli/shell/session/missing_where.hpp"
-#include "core/util/quoting.hpp"
 
 namespace quorate {
 namespace {

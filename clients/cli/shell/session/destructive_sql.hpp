@@ -7,7 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/sql/sql_words.hpp"
+#include "base/sql/sql_words.hpp"
 
 namespace quorate {
 

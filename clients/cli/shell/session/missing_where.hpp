@@ -3,7 +3,7 @@
 
 #include <string_view>
 
-#include "core/sql/sql_words.hpp"
+#include "base/sql/sql_words.hpp"
 
 namespace quorate {
 

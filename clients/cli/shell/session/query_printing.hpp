@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/sql/sql_words.hpp"
 #include "clients/cli/shell/session/shell_session.hpp"
-#include "core/sql/sql_words.hpp"
 
 namespace quorate {
 

@@ -5,11 +5,11 @@
 #include <optional>
 #include <string>
 
+#include "base/sql/session_counters.hpp"
+#include "base/sql/sql_lexer.hpp"
 #include "clients/cli/shell/printing/result_printer.hpp"
 #include "clients/cli/shell/printing/shell_output.hpp"
 #include "clients/cpp/api_client.hpp"
-#include "core/sql/session_counters.hpp"
-#include "core/sql/sql_lexer.hpp"
 
 namespace quorate {
 

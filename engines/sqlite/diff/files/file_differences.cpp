@@ -7,7 +7,7 @@
 #include <optional>
 #include <utility>
 
-#include "core/util/digest.hpp"
+#include "base/util/digest.hpp"
 
 namespace quorate::diff {
 namespace {

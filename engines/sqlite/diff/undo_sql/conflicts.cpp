@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "core/util/quoting.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/sqlite/diff/undo_sql/staged_rows.hpp"
 
 namespace quorate::diff {

@@ -5,8 +5,8 @@
 #include <string_view>
 #include <utility>
 
-#include "core/sql/sql_lexer.hpp"
-#include "core/util/quoting.hpp"
+#include "base/sql/sql_lexer.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/sqlite/diff/undo_sql/exact_literal.hpp"
 
 namespace quorate::diff {

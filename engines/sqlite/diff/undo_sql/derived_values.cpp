@@ -7,8 +7,8 @@
 #include <string_view>
 #include <utility>
 
-#include "core/sql/sql_lexer.hpp"
-#include "core/util/quoting.hpp"
+#include "base/sql/sql_lexer.hpp"
+#include "base/util/quoting.hpp"
 
 namespace quorate::diff {
 namespace {

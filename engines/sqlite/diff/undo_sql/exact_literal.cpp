@@ -5,9 +5,9 @@
 #include <cstdint>
 #include <utility>
 
-#include "core/text/utf8.hpp"
-#include "core/util/hex.hpp"
-#include "core/util/quoting.hpp"
+#include "base/text/utf8.hpp"
+#include "base/util/hex.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/sqlite/diff/stored_text.hpp"
 
 namespace quorate::diff {

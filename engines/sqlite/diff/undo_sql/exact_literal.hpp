@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/data/value.hpp"
+#include "base/data/value.hpp"
 #include "engines/sqlite/diff/database_image.hpp"
 
 namespace quorate::diff {

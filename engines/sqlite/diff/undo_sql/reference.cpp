@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/util/quoting.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/sqlite/diff/undo_sql/absent_parents.hpp"
 #include "engines/sqlite/diff/undo_sql/exact_literal.hpp"
 

@@ -4,7 +4,7 @@
 
 #include <optional>
 
-#include "core/util/quoting.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/sqlite/diff/undo_sql/exact_literal.hpp"
 
 namespace quorate::diff {

@@ -2,8 +2,8 @@
 
 #include <algorithm>
 
-#include "core/sql/sql_lexer.hpp"
-#include "core/util/ascii.hpp"
+#include "base/sql/sql_lexer.hpp"
+#include "base/util/ascii.hpp"
 #include "engines/sqlite/diff/undo_sql/exact_literal.hpp"
 
 namespace quorate::diff {

@@ -5,7 +5,7 @@
 #include <functional>
 #include <ranges>
 
-#include "core/util/quoting.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/sqlite/diff/undo_sql/exact_literal.hpp"
 #include "engines/sqlite/diff/undo_sql/staged_rows.hpp"
 

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/util/quoting.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/sqlite/diff/undo_sql/exact_literal.hpp"
 
 namespace quorate::diff {

@@ -5,8 +5,8 @@
 #include <optional>
 #include <string_view>
 
-#include "core/sql/sql_lexer.hpp"
-#include "core/util/quoting.hpp"
+#include "base/sql/sql_lexer.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/sqlite/diff/undo_sql/quoted_strings.hpp"
 
 namespace quorate::diff {

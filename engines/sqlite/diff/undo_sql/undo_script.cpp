@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "core/util/ascii.hpp"
-#include "core/util/quoting.hpp"
+#include "base/util/ascii.hpp"
+#include "base/util/quoting.hpp"
 #include "engines/sqlite/diff/undo_sql/reference.hpp"
 #include "engines/sqlite/diff/undo_sql/reused_keys.hpp"
 #include "engines/sqlite/diff/undo_sql/schema_steps.hpp"

@@ -5,7 +5,7 @@
 
 #include <vector>
 
-#include "core/util/quoting.hpp"
+#include "base/util/quoting.hpp"
 
 namespace quorate::diff {
 namespace {

@@ -6,9 +6,9 @@
 #include <tuple>
 #include <utility>
 
-#include "core/storage/file.hpp"
-#include "core/util/error_reason.hpp"
-#include "core/util/unix_time.hpp"
+#include "base/files/file.hpp"
+#include "base/util/error_reason.hpp"
+#include "base/util/unix_time.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/pages/layout/batch_group.hpp"
 #include "engines/sqlite/pages/layout/header_stamp.hpp"

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <tuple>
 
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
 #include "core/storage/unused_path.hpp"
 #include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/pages/files/wal_index.hpp"

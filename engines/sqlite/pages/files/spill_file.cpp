@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/files/file.hpp"
 #include "core/runtime/contention.hpp"
-#include "core/storage/file.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 
 namespace quorate::pages {

@@ -11,8 +11,8 @@
 #include <string_view>
 #include <vector>
 
-#include "core/storage/disk.hpp"
-#include "core/util/cache_share.hpp"
+#include "base/files/disk.hpp"
+#include "base/util/cache_share.hpp"
 #include "engines/sqlite/base/footprint.hpp"
 
 namespace quorate::pages {

@@ -10,10 +10,10 @@
 #include <optional>
 #include <utility>
 
-#include "core/storage/disk.hpp"
-#include "core/storage/file.hpp"
+#include "base/files/disk.hpp"
+#include "base/files/file.hpp"
+#include "base/util/error.hpp"
 #include "core/storage/paced_writeback.hpp"
-#include "core/util/error.hpp"
 #include "engines/sqlite/base/footprint.hpp"
 
 namespace quorate::pages {

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/data/bytes.hpp"
+#include "base/data/bytes.hpp"
 
 namespace quorate::pages {
 

@@ -4,7 +4,7 @@
 #include <cstring>
 #include <utility>
 
-#include "core/util/digest.hpp"
+#include "base/util/digest.hpp"
 #include "engines/sqlite/values/key_equality.hpp"
 
 namespace quorate::pages {

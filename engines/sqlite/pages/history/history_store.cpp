@@ -5,9 +5,9 @@
 #include <limits>
 #include <utility>
 
-#include "core/data/bytes.hpp"
+#include "base/data/bytes.hpp"
+#include "base/util/digest.hpp"
 #include "core/history/last_entry_query.hpp"
-#include "core/util/digest.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/pages/history/history_keys.hpp"
 #include "engines/sqlite/pages/layout/page_layout.hpp"

@@ -7,8 +7,8 @@
 #include <string>
 #include <string_view>
 
+#include "base/util/digest.hpp"
 #include "core/pages/page_step.hpp"
-#include "core/util/digest.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/pages/history/history_store.hpp"
 #include "engines/sqlite/pages/layout/page_layout.hpp"

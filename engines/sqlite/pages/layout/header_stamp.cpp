@@ -1,6 +1,6 @@
 #include "engines/sqlite/pages/layout/header_stamp.hpp"
 
-#include "core/util/random_number.hpp"
+#include "base/util/random_number.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 
 namespace quorate::pages {

@@ -12,7 +12,7 @@
 #include <string>
 #include <utility>
 
-#include "core/data/bytes.hpp"
+#include "base/data/bytes.hpp"
 #include "core/storage/replicated_engine.hpp"
 #include "engines/sqlite/pages/layout/page_layout.hpp"
 

@@ -4,7 +4,7 @@
 #include <cstring>
 #include <utility>
 
-#include "core/util/whole_number.hpp"
+#include "base/util/whole_number.hpp"
 #include "core/wire/chunk_compression.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 

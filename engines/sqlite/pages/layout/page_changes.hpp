@@ -8,8 +8,8 @@
 #include <string>
 #include <string_view>
 
-#include "core/data/bytes.hpp"
-#include "core/util/error.hpp"
+#include "base/data/bytes.hpp"
+#include "base/util/error.hpp"
 #include "engines/sqlite/pages/layout/page_layout.hpp"
 
 namespace quorate::pages {

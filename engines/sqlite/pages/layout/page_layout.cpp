@@ -1,6 +1,6 @@
 #include "engines/sqlite/pages/layout/page_layout.hpp"
 
-#include "core/util/widest_xxh3.hpp"
+#include "base/util/widest_xxh3.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 
 namespace quorate::pages {

@@ -4,9 +4,9 @@
 #include <SQLiteCpp/Statement.h>
 #include <sqlite3.h>
 
+#include "base/files/disk.hpp"
+#include "base/files/file.hpp"
 #include "core/cluster/accounts.hpp"
-#include "core/storage/disk.hpp"
-#include "core/storage/file.hpp"
 #include "engines/common/value_digest.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/connection/connection.hpp"

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/util/unix_time.hpp"
+#include "base/util/unix_time.hpp"
 #include "server/backup/stores/aws/temporary_keys.hpp"
 
 namespace quorate {

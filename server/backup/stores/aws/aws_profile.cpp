@@ -4,8 +4,8 @@
 #include <filesystem>
 #include <ranges>
 
-#include "core/text/text_file.hpp"
-#include "core/util/ascii.hpp"
+#include "base/text/text_file.hpp"
+#include "base/util/ascii.hpp"
 
 namespace quorate {
 namespace {

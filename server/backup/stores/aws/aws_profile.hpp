@@ -5,7 +5,7 @@
 #include <map>
 #include <string>
 
-#include "core/util/error.hpp"
+#include "base/util/error.hpp"
 
 namespace quorate {
 

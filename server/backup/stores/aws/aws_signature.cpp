@@ -8,7 +8,7 @@
 #include <map>
 #include <ranges>
 
-#include "core/util/hex.hpp"
+#include "base/util/hex.hpp"
 
 namespace quorate {
 namespace {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <boost/url/parse.hpp>
 
-#include "core/util/ascii.hpp"
+#include "base/util/ascii.hpp"
 #include "server/cluster/file_access.hpp"
 
 namespace quorate {

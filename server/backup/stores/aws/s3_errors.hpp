@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "common/http/http_fetch.hpp"
+#include "base/http/http_fetch.hpp"
 #include "server/backup/stores/aws/s3_address.hpp"
 
 namespace quorate {

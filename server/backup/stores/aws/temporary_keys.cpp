@@ -3,10 +3,10 @@
 #include <boost/url/parse.hpp>
 #include <nlohmann/json.hpp>
 
-#include "common/http/http_fetch.hpp"
+#include "base/http/http_fetch.hpp"
+#include "base/text/text_file.hpp"
+#include "base/util/percent_encoding.hpp"
 #include "common/values/spelled_date.hpp"
-#include "core/text/text_file.hpp"
-#include "core/util/percent_encoding.hpp"
 #include "server/backup/stores/aws/s3_address.hpp"
 #include "server/backup/stores/aws/s3_errors.hpp"
 #include "server/backup/stores/aws/xml_texts.hpp"

@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "core/util/error_reason.hpp"
+#include "base/util/error_reason.hpp"
 #include "server/http/problem.hpp"
 
 namespace quorate {

@@ -5,7 +5,7 @@
 #include <array>
 #include <random>
 
-#include "core/storage/file.hpp"
+#include "base/files/file.hpp"
 #include "tests/unit/clients/volume/tree_host.hpp"
 
 namespace quorate::volume {

@@ -4,9 +4,9 @@
 #include <future>
 #include <set>
 
+#include "base/util/waiting.hpp"
 #include "clients/volume/tree/change_outbox.hpp"
 #include "clients/volume/tree/local_patterns.hpp"
-#include "core/util/waiting.hpp"
 #include "tests/idle_clock.hpp"
 #include "tests/unit/clients/volume/tree_host.hpp"
 

@@ -3,10 +3,10 @@
 #include <future>
 #include <string>
 
+#include "base/util/waiting.hpp"
 #include "core/runtime/contention.hpp"
 #include "core/runtime/growing_pool.hpp"
 #include "core/runtime/task_end.hpp"
-#include "core/util/waiting.hpp"
 
 namespace quorate {
 namespace {

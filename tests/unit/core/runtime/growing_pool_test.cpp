@@ -8,8 +8,8 @@
 #include <thread>
 #include <vector>
 
+#include "base/util/waiting.hpp"
 #include "core/runtime/task_end.hpp"
-#include "core/util/waiting.hpp"
 
 namespace quorate {
 namespace {

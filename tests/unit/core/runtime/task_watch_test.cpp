@@ -5,8 +5,8 @@
 #include <future>
 #include <semaphore>
 
+#include "base/files/file.hpp"
 #include "core/runtime/thread_executor.hpp"
-#include "core/storage/file.hpp"
 
 namespace quorate {
 namespace {

@@ -5,8 +5,8 @@
 #include <utility>
 #include <variant>
 
+#include "base/util/error_reason.hpp"
 #include "core/data/turn_step.hpp"
-#include "core/util/error_reason.hpp"
 #include "core/wire/transaction_codec.hpp"
 #include "core/wire/wire_codec.hpp"
 

@@ -1,6 +1,6 @@
 #include <doctest/doctest.h>
 
-#include "common/secrets/secrets.hpp"
+#include "base/secrets/secrets.hpp"
 #include "server/access/login_throttle.hpp"
 #include "server/access/user_quota.hpp"
 

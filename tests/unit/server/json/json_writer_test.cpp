@@ -5,8 +5,8 @@
 #include <random>
 #include <string>
 
-#include "common/json/base64.hpp"
-#include "common/json/json_writer.hpp"
+#include "base/json/base64.hpp"
+#include "base/json/json_writer.hpp"
 #include "server/json/json_reader.hpp"
 #include "server/json/parameters_json.hpp"
 #include "server/json/rows_json.hpp"

@@ -1,7 +1,0 @@
-#include "core/util/version.hpp"
-
-namespace quorate {
-
-const char* const kVersion = QUORATE_VERSION;
-
-}  // namespace quorate
