@@ -53,6 +53,7 @@ endif()
 # Each directory includes only those above it here, which tools/includes.py checks.
 include_directories(${PROJECT_SOURCE_DIR})
 add_subdirectory(base)
+add_subdirectory(protocol)
 add_subdirectory(core)
 add_subdirectory(engines)
 add_subdirectory(config)

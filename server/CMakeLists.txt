@@ -54,5 +54,6 @@ precompile_headers(quorate_cli <CLI/CLI.hpp> <base/json/json_tree.hpp> <server/a
 
 add_executable(quorate main.cpp)
 target_link_libraries(quorate PRIVATE quorate_cli quorate_allocator)
-link_hot_first(quorate quorate_base quorate_core quorate_engines quorate_common quorate_server quorate_clients)
+link_hot_first(quorate quorate_base quorate_protocol quorate_core quorate_engines quorate_common quorate_server
+               quorate_clients)
 set_target_properties(quorate PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})

@@ -16,10 +16,10 @@ RECENT_S = 4 * 3600
 # The longest match counts. Each group also owns its directory in tests/.
 ROOMS = {
     "volume": ("clients/volume/", "clients/fuse/", "clients/child/", "core/volumes/", "engines/sqlite/volumes/",
-               "engines/sqlite/format/", "server/volumes/"),
-    "mount": ("clients/mount/", "core/pages/", "server/mounts/"),
+               "engines/sqlite/format/", "protocol/volumes/", "server/volumes/"),
+    "mount": ("clients/mount/", "core/pages/", "protocol/pages/", "server/mounts/"),
     "cluster": ("core/", "engines/sqlite/pages/", "server/cluster/", "server/joining/", "server/peer/"),
-    "api": ("base/", "clients/", "common/", "config/", "docs/", "engines/", "server/"),
+    "api": ("base/", "clients/", "common/", "config/", "docs/", "engines/", "protocol/", "server/"),
     "openapi": ("openapi.yaml",),
     "sdk": ("clients/python/", "clients/typescript/"),
     "packages": ("deploy/", ".github/"),

@@ -13,12 +13,13 @@ from tools.new_files import git
 # Each top directory of the product, with those that it may include. Tests may include anything.
 LAYERS = {
     "base": {"base"},
-    "core": {"base", "core"},
-    "engines": {"base", "core", "engines"},
-    "config": {"base", "core", "config"},
-    "common": {"base", "core", "engines", "common"},
-    "clients": {"base", "core", "engines", "config", "common", "clients"},
-    "server": {"base", "core", "engines", "config", "common", "server"},
+    "protocol": {"base", "protocol"},
+    "core": {"base", "protocol", "core"},
+    "engines": {"base", "protocol", "core", "engines"},
+    "config": {"base", "protocol", "core", "config"},
+    "common": {"base", "protocol", "engines", "common"},
+    "clients": {"base", "protocol", "engines", "config", "common", "clients"},
+    "server": {"base", "protocol", "core", "engines", "config", "common", "server"},
 }
 # The one program has the commands of the server and of the clients.
 COMPOSITION_ROOT = ("server/main.cpp", "server/cli/")

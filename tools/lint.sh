@@ -49,7 +49,7 @@ command_lint() {
 command_tidy() {
   install_packages "${BUILD_PACKAGES[@]}" "${LINT_PACKAGES[@]}"
   build editor build.ninja  # only configures, with a command for each source
-  (($#)) || set -- "^$PWD/(base|core|engines|config|common|clients|server|tests)/.*"
+  (($#)) || set -- "^$PWD/(base|protocol|core|engines|config|common|clients|server|tests)/.*"
   run-clang-tidy-22 -quiet -p build/editor "$@" >"$(log_file tidy)" 2>&1 ||
     { grep -E -A 4 '(warning|error):' "$(log_file tidy)"; return 1; }
   echo "tidy: clean"

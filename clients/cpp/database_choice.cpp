@@ -5,7 +5,7 @@
 #include <ranges>
 
 #include "clients/cpp/variable_text.hpp"
-#include "core/cluster/database_info.hpp"
+#include "protocol/databases/database_names.hpp"
 
 namespace quorate {
 

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "core/cluster/database_info.hpp"
+#include "protocol/databases/database_names.hpp"
 
 namespace quorate {
 namespace {

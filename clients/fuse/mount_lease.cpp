@@ -10,8 +10,8 @@
 #include "base/text/utf8.hpp"
 #include "base/util/random_number.hpp"
 #include "clients/child/lease_clock.hpp"
-#include "common/json/application_json.hpp"
-#include "core/cluster/database_info.hpp"
+#include "protocol/databases/database_names.hpp"
+#include "protocol/reports/application_json.hpp"
 
 namespace quorate::fuse {
 namespace {

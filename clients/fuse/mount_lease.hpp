@@ -13,7 +13,7 @@
 
 #include "clients/cpp/cluster_client.hpp"
 #include "clients/fuse/patience.hpp"
-#include "core/pages/page_step.hpp"
+#include "protocol/pages/page_step.hpp"
 
 namespace quorate::fuse {
 

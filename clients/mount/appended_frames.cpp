@@ -4,7 +4,7 @@
 #include <string>
 #include <utility>
 
-#include "core/pages/mount_rules.hpp"
+#include "protocol/pages/mount_rules.hpp"
 
 namespace quorate::mount {
 

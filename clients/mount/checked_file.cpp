@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "clients/mount/wal_frames.hpp"
-#include "core/pages/mount_rules.hpp"
+#include "protocol/pages/mount_rules.hpp"
 
 namespace quorate::mount {
 

@@ -10,7 +10,7 @@
 
 #include "base/util/random_number.hpp"
 #include "clients/fuse/patience.hpp"
-#include "core/pages/mount_rules.hpp"
+#include "protocol/pages/mount_rules.hpp"
 
 namespace quorate::mount {
 

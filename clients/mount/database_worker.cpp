@@ -3,7 +3,7 @@
 #include <thread>
 
 #include "base/util/error_reason.hpp"
-#include "core/pages/mount_rules.hpp"
+#include "protocol/pages/mount_rules.hpp"
 
 namespace quorate::mount {
 namespace {

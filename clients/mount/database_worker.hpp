@@ -11,7 +11,7 @@
 #include "clients/mount/database_state.hpp"
 #include "clients/mount/page_fetch.hpp"
 #include "clients/mount/staged_pages.hpp"
-#include "core/cluster/database_info.hpp"
+#include "protocol/databases/database_names.hpp"
 
 namespace quorate::mount {
 

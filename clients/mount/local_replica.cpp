@@ -6,7 +6,7 @@
 #include <span>
 
 #include "base/util/error_reason.hpp"
-#include "core/pages/mount_rules.hpp"
+#include "protocol/pages/mount_rules.hpp"
 
 namespace quorate::mount {
 namespace {

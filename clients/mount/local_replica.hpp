@@ -19,7 +19,7 @@
 
 #include "clients/mount/appended_frames.hpp"
 #include "clients/mount/checked_file.hpp"
-#include "core/pages/page_list.hpp"
+#include "protocol/pages/page_list.hpp"
 
 namespace quorate::mount {
 

@@ -6,7 +6,7 @@
 #include "base/files/disk.hpp"
 #include "base/util/digest.hpp"
 #include "clients/cpp/user_cache.hpp"
-#include "core/cluster/database_info.hpp"
+#include "protocol/databases/database_names.hpp"
 
 namespace quorate::mount {
 namespace {

@@ -12,7 +12,7 @@
 #include "clients/cpp/database_choice.hpp"
 #include "clients/cpp/duration_option.hpp"
 #include "clients/mount/mount_process.hpp"
-#include "core/cluster/database_info.hpp"
+#include "protocol/databases/database_names.hpp"
 
 namespace quorate {
 namespace {

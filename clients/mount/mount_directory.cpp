@@ -3,7 +3,7 @@
 #include <ranges>
 
 #include "base/util/error_reason.hpp"
-#include "core/cluster/database_info.hpp"
+#include "protocol/databases/database_names.hpp"
 
 namespace quorate::mount {
 

@@ -5,7 +5,7 @@
 
 #include "base/util/error_reason.hpp"
 #include "clients/mount/wal_gate.hpp"
-#include "core/pages/mount_rules.hpp"
+#include "protocol/pages/mount_rules.hpp"
 
 namespace quorate::mount {
 namespace {

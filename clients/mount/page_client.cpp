@@ -6,7 +6,7 @@
 #include "base/util/backoff.hpp"
 #include "base/util/error_reason.hpp"
 #include "clients/cpp/api_client.hpp"
-#include "core/cluster/database_info.hpp"
+#include "protocol/databases/database_names.hpp"
 
 namespace quorate::mount {
 namespace {

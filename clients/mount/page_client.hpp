@@ -9,8 +9,8 @@
 
 #include "clients/cpp/cluster_client.hpp"
 #include "clients/fuse/patience.hpp"
-#include "core/pages/page_query.hpp"
-#include "core/pages/page_step.hpp"
+#include "protocol/pages/page_query.hpp"
+#include "protocol/pages/page_step.hpp"
 
 namespace quorate::mount {
 

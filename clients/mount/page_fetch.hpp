@@ -8,8 +8,8 @@
 #include <string_view>
 #include <vector>
 
-#include "core/pages/page_query.hpp"
 #include "engines/sqlite/pages/layout/page_layout.hpp"
+#include "protocol/pages/page_query.hpp"
 
 namespace quorate::mount {
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "base/util/error_reason.hpp"
-#include "core/pages/mount_rules.hpp"
+#include "protocol/pages/mount_rules.hpp"
 
 namespace quorate::mount {
 namespace {

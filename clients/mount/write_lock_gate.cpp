@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/pages/mount_rules.hpp"
+#include "protocol/pages/mount_rules.hpp"
 
 namespace quorate::mount {
 namespace {

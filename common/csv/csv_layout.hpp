@@ -12,7 +12,7 @@
 #include "base/sql/sql_lexer.hpp"
 #include "common/csv/csv_options.hpp"
 #include "common/csv/csv_reader.hpp"
-#include "core/data/table_description.hpp"
+#include "protocol/sql/table_description.hpp"
 
 namespace quorate {
 

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "base/util/error.hpp"
-#include "core/data/table_description.hpp"
+#include "protocol/sql/table_description.hpp"
 
 namespace quorate {
 

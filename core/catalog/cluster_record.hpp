@@ -11,7 +11,7 @@
 #include "core/cluster/accounts.hpp"
 #include "core/cluster/database_info.hpp"
 #include "core/consensus/types.hpp"
-#include "core/data/consistency_mode.hpp"
+#include "protocol/sql/consistency_mode.hpp"
 
 namespace quorate {
 

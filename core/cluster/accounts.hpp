@@ -14,8 +14,8 @@
 #include "base/util/error.hpp"
 #include "base/util/persistent_map.hpp"
 #include "base/util/shared_value.hpp"
-#include "core/cluster/database_id.hpp"
-#include "core/data/rights.hpp"
+#include "protocol/databases/database_id.hpp"
+#include "protocol/sql/rights.hpp"
 
 namespace quorate {
 

@@ -15,9 +15,9 @@
 #include "base/data/parameter_rows.hpp"
 #include "base/util/live.hpp"
 #include "core/cluster/cluster_settings.hpp"
-#include "core/cluster/database_id.hpp"
-#include "core/data/consistency_mode.hpp"
 #include "core/runtime/usable_cores.hpp"
+#include "protocol/databases/database_id.hpp"
+#include "protocol/sql/consistency_mode.hpp"
 
 namespace quorate {
 

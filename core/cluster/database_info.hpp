@@ -4,18 +4,13 @@
 #include <cstdint>
 #include <optional>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "base/util/error.hpp"
 #include "core/cluster/cluster_settings.hpp"
-#include "core/cluster/database_id.hpp"
+#include "protocol/databases/database_names.hpp"
 
 namespace quorate {
-
-inline constexpr std::string_view kMainName = "main";
-inline constexpr std::size_t kMaxDatabases = 100'000;
-inline constexpr std::size_t kMaxDatabasesInPage = 1'000;
 
 struct DatabaseInfo {
   DatabaseId id = kMainDatabase;
@@ -91,23 +86,6 @@ struct DatabasePage {
 
 // Returns how large the database's file may become; 0 for no limit.
 std::uint64_t max_file_bytes(const DatabaseInfo& info);
-
-// Accepts 1 to 128 letters, digits, '.', '_' and '-' that can be the name of a database file in any
-// directory, `main` included. Error: malformed_request, which says what is wrong.
-Result<void> check_database_name(std::string_view name);
-// Error: not_supported, for `main`.
-Result<void> check_name_is_mountable(std::string_view name);
-// Returns what sets a database apart in a name or a token: the separator and its id. Those of
-// `main` are as in the releases that had no other database.
-std::string database_suffix(std::string_view separator, DatabaseId id);
-// Whether the catalog can have a database of this name.
-inline bool is_catalog_name(std::string_view name) {
-  return name != kMainName && check_database_name(name);
-}
-
-// Returns 16 hexadecimal digits, and reads them back.
-std::string database_id_text(DatabaseId id);
-std::optional<DatabaseId> parse_database_id(std::string_view text);
 
 // The error for a request to a database that has been deleted.
 Error database_gone();

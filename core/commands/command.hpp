@@ -11,11 +11,11 @@
 #include <utility>
 #include <variant>
 
-#include "core/data/transaction.hpp"
 #include "core/history/history_commands.hpp"
 #include "core/history/undo_commands.hpp"
-#include "core/pages/page_step.hpp"
-#include "core/volumes/volume_step.hpp"
+#include "protocol/pages/page_step.hpp"
+#include "protocol/sql/transaction.hpp"
+#include "protocol/volumes/volume_step.hpp"
 
 namespace quorate {
 

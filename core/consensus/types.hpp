@@ -10,9 +10,9 @@
 #include <variant>
 #include <vector>
 
-#include "core/cluster/database_id.hpp"
 #include "core/cluster/membership.hpp"
 #include "core/cluster/position.hpp"
+#include "protocol/databases/database_id.hpp"
 
 namespace quorate {
 

@@ -4,9 +4,9 @@
 #include <cstdint>
 #include <string>
 
-#include "core/cluster/database_id.hpp"
 #include "core/data/answers.hpp"
 #include "core/data/request_context.hpp"
+#include "protocol/databases/database_id.hpp"
 
 namespace quorate {
 

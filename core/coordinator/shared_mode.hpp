@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "core/data/answers.hpp"
-#include "core/data/consistency_mode.hpp"
 #include "core/storage/replication_view.hpp"
+#include "protocol/sql/consistency_mode.hpp"
 
 namespace quorate {
 

@@ -8,7 +8,7 @@
 #include "core/coordinator/call_options.hpp"
 #include "core/coordinator/cluster.hpp"
 #include "core/data/answers.hpp"
-#include "core/data/transaction.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate {
 

@@ -8,10 +8,10 @@
 #include <vector>
 
 #include "base/util/shared_value.hpp"
-#include "core/data/consistency_mode.hpp"
 #include "core/data/content_digest.hpp"
-#include "core/data/query.hpp"
-#include "core/data/transaction.hpp"
+#include "protocol/sql/consistency_mode.hpp"
+#include "protocol/sql/query.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate {
 

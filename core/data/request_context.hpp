@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "base/util/shared_value.hpp"
-#include "core/data/rights.hpp"
+#include "protocol/sql/rights.hpp"
 
 namespace quorate {
 

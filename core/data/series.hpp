@@ -6,7 +6,7 @@
 #include <cstddef>
 #include <vector>
 
-#include "core/data/transaction.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate {
 

@@ -15,7 +15,7 @@
 #include <string>
 #include <vector>
 
-#include "core/data/transaction.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate {
 

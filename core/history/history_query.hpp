@@ -13,8 +13,8 @@
 #include <vector>
 
 #include "base/util/error.hpp"
-#include "core/data/query.hpp"
 #include "core/history/history_settings.hpp"
+#include "protocol/sql/query.hpp"
 
 namespace quorate {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/data/rights.hpp"
+#include "protocol/sql/rights.hpp"
 
 namespace quorate {
 

@@ -5,8 +5,8 @@
 #include <map>
 #include <string>
 
-#include "core/data/rights.hpp"
 #include "core/history/history_block.hpp"
+#include "protocol/sql/rights.hpp"
 
 namespace quorate {
 

@@ -14,9 +14,9 @@
 #include <string>
 #include <vector>
 
-#include "core/data/transaction.hpp"
 #include "core/history/history_query.hpp"
 #include "core/history/later_definitions.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate {
 

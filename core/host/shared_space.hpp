@@ -8,9 +8,9 @@
 #include <optional>
 
 #include "base/util/error.hpp"
-#include "core/data/consistency_mode.hpp"
 #include "core/storage/prepare_limits.hpp"
 #include "core/storage/space_ledger.hpp"
+#include "protocol/sql/consistency_mode.hpp"
 
 namespace quorate {
 

@@ -8,7 +8,7 @@
 #include <string>
 #include <utility>
 
-#include "core/cluster/database_id.hpp"
+#include "protocol/databases/database_id.hpp"
 
 namespace quorate {
 

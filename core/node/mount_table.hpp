@@ -9,8 +9,8 @@
 #include <mutex>
 
 #include "base/util/error.hpp"
-#include "core/cluster/mount_report.hpp"
 #include "core/consensus/types.hpp"
+#include "protocol/reports/mount_report.hpp"
 
 namespace quorate {
 

@@ -2,8 +2,8 @@
 #pragma once
 
 #include "base/util/error.hpp"
-#include "core/data/query.hpp"
-#include "core/pages/page_step.hpp"
+#include "protocol/pages/page_step.hpp"
+#include "protocol/sql/query.hpp"
 
 namespace quorate {
 

@@ -8,9 +8,9 @@
 #include <vector>
 
 #include "base/files/disk.hpp"
-#include "core/cluster/database_id.hpp"
 #include "core/storage/replicated_engine.hpp"
 #include "core/storage/snapshot_store.hpp"
+#include "protocol/databases/database_id.hpp"
 
 namespace quorate {
 

@@ -19,12 +19,12 @@
 #include <vector>
 
 #include "core/cluster/position.hpp"
-#include "core/data/query.hpp"
-#include "core/data/table_description.hpp"
-#include "core/data/transaction.hpp"
 #include "core/history/history_query.hpp"
 #include "core/storage/database_policy.hpp"
 #include "core/storage/prepare_limits.hpp"
+#include "protocol/sql/query.hpp"
+#include "protocol/sql/table_description.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate {
 

@@ -10,7 +10,7 @@
 #include <optional>
 
 #include "base/util/error.hpp"
-#include "core/data/transaction.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate {
 

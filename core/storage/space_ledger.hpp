@@ -10,7 +10,7 @@
 #include <functional>
 #include <memory>
 
-#include "core/cluster/database_id.hpp"
+#include "protocol/databases/database_id.hpp"
 
 namespace quorate {
 

@@ -1,9 +1,9 @@
 // Carries a volume's queries and outcomes between the server and the engine, as those of SQL.
 #pragma once
 
-#include "core/data/query.hpp"
-#include "core/volumes/volume_query.hpp"
-#include "core/volumes/volume_step.hpp"
+#include "protocol/sql/query.hpp"
+#include "protocol/volumes/volume_query.hpp"
+#include "protocol/volumes/volume_step.hpp"
 
 namespace quorate::volume {
 

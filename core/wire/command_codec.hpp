@@ -9,7 +9,7 @@
 #include <string_view>
 
 #include "base/data/bytes.hpp"
-#include "core/data/transaction.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate {
 

@@ -3,7 +3,7 @@
 #pragma once
 
 #include "base/data/bytes.hpp"
-#include "core/data/transaction.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate {
 

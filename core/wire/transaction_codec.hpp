@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "base/data/bytes.hpp"
-#include "core/data/transaction.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate {
 

@@ -6,11 +6,11 @@
 #include <limits>
 
 #include "core/cluster/database_info.hpp"
-#include "core/cluster/mount_report.hpp"
 #include "core/consensus/types.hpp"
 #include "core/data/answers.hpp"
 #include "core/data/request_context.hpp"
 #include "core/data/sequence_place.hpp"
+#include "protocol/reports/mount_report.hpp"
 
 namespace quorate {
 

@@ -14,7 +14,7 @@
 
 #include "core/cluster/cluster_config.hpp"
 #include "core/consensus/types.hpp"
-#include "core/data/transaction.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate {
 

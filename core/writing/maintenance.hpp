@@ -2,7 +2,7 @@
 // cannot be split, so only their deadline limits them, and other writes wait.
 #pragma once
 
-#include "core/data/transaction.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate {
 

@@ -9,8 +9,8 @@
 #include <string>
 #include <unordered_map>
 
-#include "core/cluster/database_id.hpp"
 #include "core/writing/recent_outcomes.hpp"
+#include "protocol/databases/database_id.hpp"
 
 namespace quorate {
 

@@ -9,8 +9,8 @@
 #include <functional>
 #include <string_view>
 
-#include "core/data/transaction.hpp"
 #include "core/wire/command_codec.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate {
 

@@ -3,8 +3,8 @@
 #pragma once
 
 #include "core/cluster/cluster_config.hpp"
-#include "core/data/transaction.hpp"
 #include "core/writing/maintenance.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate {
 

@@ -4,7 +4,7 @@
 #include <functional>
 
 #include "base/util/error.hpp"
-#include "core/data/query.hpp"
+#include "protocol/sql/query.hpp"
 
 namespace quorate {
 

@@ -1,7 +1,7 @@
 // Checks that a statement which is run again answers as before.
 #pragma once
 
-#include "core/data/transaction.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate {
 

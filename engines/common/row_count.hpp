@@ -5,7 +5,7 @@
 
 #include "base/sql/sql_lexer.hpp"
 #include "base/util/error.hpp"
-#include "core/data/transaction.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate {
 

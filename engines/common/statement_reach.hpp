@@ -8,7 +8,7 @@
 
 #include "base/util/error.hpp"
 #include "base/util/shared_value.hpp"
-#include "core/data/rights.hpp"
+#include "protocol/sql/rights.hpp"
 
 namespace quorate {
 

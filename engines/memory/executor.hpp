@@ -1,13 +1,13 @@
 // Runs parsed statements on the content of a memory database.
 #pragma once
 
-#include "core/data/query.hpp"
-#include "core/data/transaction.hpp"
 #include "engines/common/result_budget.hpp"
 #include "engines/common/statement_reach.hpp"
 #include "engines/memory/content.hpp"
 #include "engines/memory/expression.hpp"
 #include "engines/memory/syntax.hpp"
+#include "protocol/sql/query.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate {
 

@@ -5,8 +5,8 @@
 #include <optional>
 #include <vector>
 
-#include "core/data/query.hpp"
 #include "engines/memory/executor.hpp"
+#include "protocol/sql/query.hpp"
 
 namespace quorate {
 

@@ -10,7 +10,7 @@
 #include <unordered_map>
 
 #include "base/util/live.hpp"
-#include "core/data/query.hpp"
+#include "protocol/sql/query.hpp"
 
 namespace quorate {
 

@@ -11,8 +11,8 @@
 #include <string>
 #include <unordered_map>
 
-#include "core/cluster/database_id.hpp"
 #include "core/telemetry/database_activity.hpp"
+#include "protocol/databases/database_id.hpp"
 
 namespace quorate {
 

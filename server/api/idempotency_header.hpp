@@ -3,7 +3,7 @@
 #pragma once
 
 #include "core/cluster/cluster_config.hpp"
-#include "core/data/transaction.hpp"
+#include "protocol/sql/transaction.hpp"
 #include "server/http/http_message.hpp"
 
 namespace quorate {

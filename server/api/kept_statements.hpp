@@ -13,8 +13,8 @@
 #include <unordered_map>
 #include <vector>
 
-#include "core/data/query.hpp"
-#include "core/data/transaction.hpp"
+#include "protocol/sql/query.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate {
 

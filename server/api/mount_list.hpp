@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/cluster/mount_report.hpp"
+#include "protocol/reports/mount_report.hpp"
 #include "server/api/cluster_services.hpp"
 
 namespace quorate {

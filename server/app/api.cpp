@@ -13,7 +13,7 @@
 #include "base/json/json_writer.hpp"
 #include "core/cluster/database_info.hpp"
 #include "core/runtime/contention.hpp"
-#include "core/volumes/volume_step.hpp"
+#include "protocol/volumes/volume_step.hpp"
 #include "server/api/router.hpp"
 #include "server/api/web_socket_upgrade.hpp"
 #include "server/app/commit_login.hpp"

@@ -3,7 +3,7 @@
 #include <string_view>
 #include <variant>
 
-#include "core/volumes/volume_step.hpp"
+#include "protocol/volumes/volume_step.hpp"
 #include "server/mounts/mount_handlers.hpp"
 #include "server/volumes/volume_handlers.hpp"
 

@@ -3,7 +3,7 @@
 
 #include <chrono>
 
-#include "core/data/query.hpp"
+#include "protocol/sql/query.hpp"
 
 namespace quorate {
 

@@ -11,7 +11,7 @@
 #include <thread>
 
 #include "config/serve_config.hpp"
-#include "core/cluster/database_id.hpp"
+#include "protocol/databases/database_id.hpp"
 #include "server/backup/restoring/upload_place.hpp"
 #include "server/diff/diff_channel.hpp"
 

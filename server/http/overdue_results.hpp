@@ -5,7 +5,7 @@
 #include <thread>
 
 #include "base/util/error.hpp"
-#include "core/data/query.hpp"
+#include "protocol/sql/query.hpp"
 
 namespace quorate {
 

@@ -1,6 +1,6 @@
 #include "server/joining/host_tokens.hpp"
 
-#include "common/volumes/host_user.hpp"
+#include "protocol/volumes/host_user.hpp"
 
 namespace quorate {
 namespace {

@@ -10,7 +10,7 @@
 #include "base/json/json_value.hpp"
 #include "base/util/error.hpp"
 #include "core/cluster/cluster_config.hpp"
-#include "core/data/query.hpp"
+#include "protocol/sql/query.hpp"
 #include "server/json/json_pointer.hpp"
 
 namespace quorate {

@@ -11,7 +11,7 @@
 
 #include "base/json/json_value.hpp"
 #include "core/cluster/cluster_config.hpp"
-#include "core/data/transaction.hpp"
+#include "protocol/sql/transaction.hpp"
 #include "server/libsql/libsql_infinity.hpp"
 
 namespace quorate {

@@ -8,7 +8,7 @@
 
 #include "base/sql/sql_lexer.hpp"
 #include "core/cluster/cluster_config.hpp"
-#include "core/data/transaction.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate {
 

@@ -10,7 +10,7 @@
 
 #include "base/data/bytes.hpp"
 #include "base/sql/sql_words.hpp"
-#include "core/data/transaction.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate {
 

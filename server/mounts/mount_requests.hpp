@@ -6,8 +6,8 @@
 #include <string_view>
 
 #include "base/json/json_value.hpp"
-#include "core/cluster/mount_report.hpp"
-#include "core/pages/page_step.hpp"
+#include "protocol/pages/page_step.hpp"
+#include "protocol/reports/mount_report.hpp"
 #include "server/api/served_database.hpp"
 #include "server/http/http_message.hpp"
 #include "server/json/json_pointer.hpp"

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "base/util/error.hpp"
-#include "core/cluster/mount_report.hpp"
+#include "protocol/reports/mount_report.hpp"
 #include "server/http/http_message.hpp"
 
 namespace quorate {

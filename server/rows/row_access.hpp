@@ -9,7 +9,7 @@
 #include "base/json/json_value.hpp"
 #include "core/cluster/database_info.hpp"
 #include "core/data/answers.hpp"
-#include "core/data/table_description.hpp"
+#include "protocol/sql/table_description.hpp"
 #include "server/api/database_access.hpp"
 #include "server/http/http_message.hpp"
 #include "server/json/json_reader.hpp"

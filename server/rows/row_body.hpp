@@ -8,7 +8,7 @@
 #include "base/json/json_value.hpp"
 #include "base/util/error.hpp"
 #include "common/values/column_conversion.hpp"
-#include "core/data/table_description.hpp"
+#include "protocol/sql/table_description.hpp"
 #include "server/json/json_pointer.hpp"
 #include "server/rows/row_layout.hpp"
 #include "server/rows/row_precondition.hpp"

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "base/sql/sql_words.hpp"
-#include "core/data/query.hpp"
+#include "protocol/sql/query.hpp"
 #include "server/rows/row_layout.hpp"
 #include "server/rows/row_sql.hpp"
 

@@ -20,7 +20,7 @@
 
 #include "base/data/value.hpp"
 #include "base/util/error.hpp"
-#include "core/data/table_description.hpp"
+#include "protocol/sql/table_description.hpp"
 
 namespace quorate {
 

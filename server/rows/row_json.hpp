@@ -5,7 +5,7 @@
 #include <string>
 
 #include "base/json/json_writer.hpp"
-#include "core/data/query.hpp"
+#include "protocol/sql/query.hpp"
 #include "server/http/http_message.hpp"
 #include "server/rows/row_layout.hpp"
 #include "server/rows/row_page.hpp"

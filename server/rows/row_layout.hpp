@@ -11,7 +11,7 @@
 #include "base/data/value.hpp"
 #include "base/sql/sql_lexer.hpp"
 #include "base/util/error.hpp"
-#include "core/data/table_description.hpp"
+#include "protocol/sql/table_description.hpp"
 #include "server/rows/row_version.hpp"
 
 namespace quorate {

@@ -15,7 +15,7 @@
 #include "base/util/digest.hpp"
 #include "base/util/error.hpp"
 #include "core/cluster/cluster_config.hpp"
-#include "core/data/query.hpp"
+#include "protocol/sql/query.hpp"
 #include "server/http/http_message.hpp"
 
 namespace quorate {

@@ -6,8 +6,8 @@
 #include <vector>
 
 #include "base/util/error.hpp"
-#include "core/data/query.hpp"
-#include "core/data/table_description.hpp"
+#include "protocol/sql/query.hpp"
+#include "protocol/sql/table_description.hpp"
 #include "server/rows/row_layout.hpp"
 
 namespace quorate {

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "base/util/error.hpp"
-#include "core/data/query.hpp"
+#include "protocol/sql/query.hpp"
 #include "server/rows/row_access.hpp"
 #include "server/rows/row_embedding.hpp"
 #include "server/rows/row_filter.hpp"

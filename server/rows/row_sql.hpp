@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "core/data/query.hpp"
-#include "core/data/transaction.hpp"
+#include "protocol/sql/query.hpp"
+#include "protocol/sql/transaction.hpp"
 #include "server/rows/row_id.hpp"
 #include "server/rows/row_layout.hpp"
 #include "server/rows/row_precondition.hpp"

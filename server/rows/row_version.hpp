@@ -6,7 +6,7 @@
 
 #include "base/data/value.hpp"
 #include "base/sql/sql_lexer.hpp"
-#include "core/data/table_description.hpp"
+#include "protocol/sql/table_description.hpp"
 
 namespace quorate {
 

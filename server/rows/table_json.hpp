@@ -3,7 +3,7 @@
 
 #include "base/json/json_tree.hpp"
 #include "base/sql/sql_lexer.hpp"
-#include "core/data/table_description.hpp"
+#include "protocol/sql/table_description.hpp"
 
 namespace quorate {
 

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/data/transaction.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate {
 

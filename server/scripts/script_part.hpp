@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "core/data/transaction.hpp"
+#include "protocol/sql/transaction.hpp"
 
 #include "base/util/error_reason.hpp"
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "common/volumes/escaped_name.hpp"
+#include "protocol/volumes/escaped_name.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/volumes/volume_handlers.hpp"
 #include "server/volumes/volume_paths.hpp"

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/json/json_tree.hpp"
-#include "common/volumes/escaped_name.hpp"
+#include "protocol/volumes/escaped_name.hpp"
 #include "server/api/admin/database_arguments.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/backup/format/backup_catalog.hpp"

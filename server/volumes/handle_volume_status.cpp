@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "base/json/json_tree.hpp"
-#include "common/json/application_json.hpp"
 #include "core/volumes/volume_results.hpp"
+#include "protocol/reports/application_json.hpp"
 #include "server/api/admin/cluster_json.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/mount_list.hpp"

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "core/volumes/volume_state.hpp"
+#include "protocol/volumes/volume_state.hpp"
 #include "server/api/cluster_services.hpp"
 
 namespace quorate::volume {

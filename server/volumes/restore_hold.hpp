@@ -5,7 +5,7 @@
 
 #include <memory>
 
-#include "core/volumes/volume_step.hpp"
+#include "protocol/volumes/volume_step.hpp"
 #include "server/api/cluster_services.hpp"
 
 namespace quorate::volume {

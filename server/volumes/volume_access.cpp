@@ -5,8 +5,8 @@
 
 #include "base/util/error_reason.hpp"
 #include "core/commands/command.hpp"
-#include "core/pages/page_query.hpp"
-#include "core/volumes/volume_rules.hpp"
+#include "protocol/pages/page_query.hpp"
+#include "protocol/volumes/volume_rules.hpp"
 #include "server/api/database_description.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/mount_list.hpp"

@@ -5,7 +5,7 @@
 #include <ranges>
 #include <utility>
 
-#include "common/volumes/escaped_name.hpp"
+#include "protocol/volumes/escaped_name.hpp"
 
 namespace quorate::volume {
 

@@ -6,7 +6,7 @@
 #include <optional>
 #include <vector>
 
-#include "core/volumes/volume_state.hpp"
+#include "protocol/volumes/volume_state.hpp"
 #include "server/api/cluster_services.hpp"
 
 namespace quorate::volume {

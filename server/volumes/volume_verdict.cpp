@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "core/volumes/volume_rules.hpp"
+#include "protocol/volumes/volume_rules.hpp"
 #include "server/api/mount_list.hpp"
 #include "server/volumes/restore_report.hpp"
 

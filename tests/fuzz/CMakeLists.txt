@@ -10,19 +10,20 @@ set(codec
   ${PROJECT_SOURCE_DIR}/core/cluster/accounts.cpp
   ${PROJECT_SOURCE_DIR}/core/cluster/cluster_settings.cpp
   ${PROJECT_SOURCE_DIR}/core/cluster/database_info.cpp
+  ${PROJECT_SOURCE_DIR}/protocol/databases/database_names.cpp
   ${PROJECT_SOURCE_DIR}/base/util/error.cpp
   ${PROJECT_SOURCE_DIR}/core/cluster/membership.cpp
   ${PROJECT_SOURCE_DIR}/base/data/parameter_rows.cpp
   ${PROJECT_SOURCE_DIR}/base/data/value_bytes.cpp
   ${PROJECT_SOURCE_DIR}/core/consensus/message_bounds.cpp
   ${PROJECT_SOURCE_DIR}/core/history/history_settings.cpp
-  ${PROJECT_SOURCE_DIR}/core/pages/page_list.cpp
-  ${PROJECT_SOURCE_DIR}/core/pages/page_step.cpp
-  ${PROJECT_SOURCE_DIR}/core/volumes/edit_script.cpp
-  ${PROJECT_SOURCE_DIR}/core/volumes/volume_bytes.cpp
-  ${PROJECT_SOURCE_DIR}/core/volumes/volume_query.cpp
-  ${PROJECT_SOURCE_DIR}/core/volumes/volume_rows.cpp
-  ${PROJECT_SOURCE_DIR}/core/volumes/volume_step.cpp
+  ${PROJECT_SOURCE_DIR}/protocol/pages/page_list.cpp
+  ${PROJECT_SOURCE_DIR}/protocol/pages/page_step.cpp
+  ${PROJECT_SOURCE_DIR}/protocol/volumes/edit_script.cpp
+  ${PROJECT_SOURCE_DIR}/protocol/volumes/volume_bytes.cpp
+  ${PROJECT_SOURCE_DIR}/protocol/volumes/volume_query.cpp
+  ${PROJECT_SOURCE_DIR}/protocol/volumes/volume_rows.cpp
+  ${PROJECT_SOURCE_DIR}/protocol/volumes/volume_step.cpp
   ${PROJECT_SOURCE_DIR}/core/wire/command_codec.cpp
   ${PROJECT_SOURCE_DIR}/core/wire/transaction_codec.cpp
   ${PROJECT_SOURCE_DIR}/core/wire/chunk_compression.cpp
@@ -59,7 +60,7 @@ set(sanitizers address,undefined)
 add_library(fuzzed STATIC ${codec} ${catalog} ${frames} ${log})
 target_compile_options(fuzzed PUBLIC -fsanitize=fuzzer-no-link,${sanitizers} -fno-sanitize-recover=all)
 target_link_options(fuzzed PUBLIC -fsanitize=${sanitizers})
-target_link_libraries(fuzzed PUBLIC PkgConfig::SODIUM PkgConfig::XXHASH PkgConfig::ZSTD)
+target_link_libraries(fuzzed PUBLIC fmt::fmt PkgConfig::SODIUM PkgConfig::XXHASH PkgConfig::ZSTD)
 compile_together(fuzzed ALONE ${frames})
 
 # Writes what the fuzzers start from: fuzz_seeds DIRECTORY makes a directory in it for each.

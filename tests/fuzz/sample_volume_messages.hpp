@@ -3,9 +3,9 @@
 
 #include <sys/stat.h>
 
-#include "core/volumes/edit_script.hpp"
-#include "core/volumes/volume_query.hpp"
-#include "core/volumes/volume_step.hpp"
+#include "protocol/volumes/edit_script.hpp"
+#include "protocol/volumes/volume_query.hpp"
+#include "protocol/volumes/volume_step.hpp"
 
 namespace quorate::volume {
 

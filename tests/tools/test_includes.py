@@ -61,6 +61,8 @@ def test_a_directory_and_its_subdirectory_can_form_a_cycle(tmp_path):
     ("config/new.cpp", '"engines/registry.hpp"', "config/ must not include engines/"),
     ("server/api/new.cpp", '"clients/cpp/client.hpp"', "server/ must not include clients/"),
     ("clients/cpp/new.cpp", '"server/api.hpp"', "clients/ must not include server/"),
+    ("clients/mount/new.cpp", '"core/node/node.hpp"', "clients/ must not include core/"),
+    ("protocol/pages/new.cpp", '"core/node/node.hpp"', "protocol/ must not include core/"),
     ("common/csv/new.cpp", '"clients/cpp/client.hpp"', "common/ must not include clients/"),
     ("server/api/admin/new.cpp", '"server/history/feeds/hub.hpp"', "server/api/ must not include server/history/"),
     ("server/rows/new.cpp", '"server/history/scan.hpp"', "server/rows/ must not include server/history/"),

@@ -10,6 +10,6 @@ TRANSLATORS = {"engines/sqlite/base/sqlite_error.cpp", "engines/postgres/postgre
 
 
 def test_only_the_translators_search_messages():
-    tops = ("base", "clients", "common", "config", "core", "engines", "server")
+    tops = ("base", "clients", "common", "config", "core", "engines", "protocol", "server")
     sources = [path for top in tops for path in (ROOT / top).rglob("*.[ch]pp")]
     assert {str(path.relative_to(ROOT)) for path in sources if SEARCH.search(path.read_text())} == TRANSLATORS

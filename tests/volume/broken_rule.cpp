@@ -5,7 +5,7 @@
 #include <string_view>
 #include <utility>
 
-#include "core/volumes/volume_rules.hpp"
+#include "protocol/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
 namespace {

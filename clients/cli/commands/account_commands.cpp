@@ -16,7 +16,7 @@
 #include "clients/cpp/client_command.hpp"
 #include "clients/cpp/database_choice.hpp"
 #include "clients/cpp/duration_option.hpp"
-#include "core/cluster/database_info.hpp"
+#include "protocol/databases/database_names.hpp"
 
 namespace quorate {
 namespace {

@@ -26,7 +26,7 @@
 #include "clients/cpp/database_list.hpp"
 #include "clients/cpp/import_copy.hpp"
 #include "config/setting_values.hpp"
-#include "core/cluster/database_info.hpp"
+#include "protocol/databases/database_names.hpp"
 
 namespace quorate {
 namespace {

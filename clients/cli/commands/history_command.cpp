@@ -12,7 +12,7 @@
 #include "clients/cli/terminal/text_table.hpp"
 #include "config/durations.hpp"
 #include "config/setting_values.hpp"
-#include "core/data/rights.hpp"
+#include "protocol/sql/rights.hpp"
 
 namespace quorate {
 namespace {

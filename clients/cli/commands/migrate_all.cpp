@@ -19,7 +19,7 @@
 #include "clients/cli/terminal/text_table.hpp"
 #include "clients/cpp/client_command.hpp"
 #include "clients/cpp/database_list.hpp"
-#include "core/cluster/database_info.hpp"
+#include "protocol/databases/database_names.hpp"
 
 namespace quorate {
 namespace {

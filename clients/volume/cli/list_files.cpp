@@ -7,7 +7,7 @@
 
 #include "clients/volume/cli/volume_call.hpp"
 #include "clients/volume/copy/patient_link.hpp"
-#include "common/volumes/escaped_name.hpp"
+#include "protocol/volumes/escaped_name.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -5,8 +5,8 @@
 #include "clients/volume/cli/running_owner.hpp"
 #include "clients/volume/cli/volume_call.hpp"
 #include "clients/volume/copy/patient_link.hpp"
-#include "common/volumes/escaped_name.hpp"
-#include "core/cluster/database_info.hpp"
+#include "protocol/databases/database_names.hpp"
+#include "protocol/volumes/escaped_name.hpp"
 
 namespace quorate::volume {
 namespace {

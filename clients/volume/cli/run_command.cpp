@@ -21,7 +21,7 @@
 #include "clients/volume/host/host_restart.hpp"
 #include "clients/volume/host/supervised_command.hpp"
 #include "clients/volume/service/host_service.hpp"
-#include "core/cluster/database_info.hpp"
+#include "protocol/databases/database_names.hpp"
 
 namespace quorate {
 namespace {

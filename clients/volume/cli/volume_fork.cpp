@@ -4,7 +4,7 @@
 #include "clients/cpp/client_command.hpp"
 #include "clients/cpp/database_list.hpp"
 #include "clients/volume/copy/patient_link.hpp"
-#include "common/volumes/fork_name.hpp"
+#include "protocol/volumes/fork_name.hpp"
 
 namespace quorate::volume {
 

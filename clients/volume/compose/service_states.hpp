@@ -11,7 +11,7 @@
 #include "clients/volume/compose/containers.hpp"
 #include "clients/volume/compose/project_record.hpp"
 #include "clients/volume/host/health_record.hpp"
-#include "core/cluster/application_report.hpp"
+#include "protocol/reports/application_report.hpp"
 
 namespace quorate::volume {
 

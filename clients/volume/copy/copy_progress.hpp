@@ -9,7 +9,7 @@
 
 #include "base/util/waiting.hpp"
 #include "clients/cli/terminal/progress.hpp"
-#include "core/volumes/volume_rows.hpp"
+#include "protocol/volumes/volume_rows.hpp"
 
 namespace quorate::volume {
 

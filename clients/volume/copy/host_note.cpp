@@ -3,7 +3,7 @@
 #include "clients/cpp/whole_write.hpp"
 #include "clients/volume/sync/cache_scan.hpp"
 #include "clients/volume/sync/replica_builder.hpp"
-#include "core/volumes/volume_bytes.hpp"
+#include "protocol/volumes/volume_bytes.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -5,9 +5,9 @@
 
 #include "base/files/file.hpp"
 #include "clients/volume/copy/copy_progress.hpp"
-#include "common/volumes/escaped_name.hpp"
 #include "engines/sqlite/format/database_header.hpp"
 #include "engines/sqlite/format/side_files.hpp"
+#include "protocol/volumes/escaped_name.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -7,7 +7,7 @@
 #include <cstdio>
 
 #include "base/files/file.hpp"
-#include "common/volumes/escaped_name.hpp"
+#include "protocol/volumes/escaped_name.hpp"
 
 namespace quorate::volume {
 namespace {

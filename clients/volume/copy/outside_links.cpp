@@ -8,7 +8,7 @@
 
 #include "clients/volume/copy/path_kinds.hpp"
 #include "clients/volume/tree/local_patterns.hpp"
-#include "common/volumes/escaped_name.hpp"
+#include "protocol/volumes/escaped_name.hpp"
 
 namespace quorate::volume {
 namespace {

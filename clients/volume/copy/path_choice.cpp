@@ -4,8 +4,8 @@
 #include <filesystem>
 #include <string_view>
 
-#include "common/volumes/escaped_name.hpp"
 #include "engines/sqlite/format/side_files.hpp"
+#include "protocol/volumes/escaped_name.hpp"
 
 namespace quorate::volume {
 

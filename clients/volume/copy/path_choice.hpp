@@ -13,7 +13,7 @@
 #include <vector>
 
 #include "base/util/error.hpp"
-#include "core/volumes/volume_query.hpp"
+#include "protocol/volumes/volume_query.hpp"
 
 namespace quorate::volume {
 

@@ -10,7 +10,7 @@
 
 #include "base/files/file.hpp"
 #include "clients/volume/copy/mode_without_acl.hpp"
-#include "common/volumes/escaped_name.hpp"
+#include "protocol/volumes/escaped_name.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -8,7 +8,7 @@
 #include <string_view>
 
 #include "base/util/error.hpp"
-#include "core/volumes/volume_rows.hpp"
+#include "protocol/volumes/volume_rows.hpp"
 
 namespace quorate::volume {
 

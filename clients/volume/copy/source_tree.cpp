@@ -13,7 +13,7 @@
 #include "base/util/whole_number.hpp"
 #include "clients/volume/copy/originals.hpp"
 #include "clients/volume/tree/tree_calls.hpp"
-#include "common/volumes/escaped_name.hpp"
+#include "protocol/volumes/escaped_name.hpp"
 
 namespace quorate::volume {
 namespace {

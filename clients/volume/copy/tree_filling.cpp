@@ -6,7 +6,7 @@
 #include "base/files/file.hpp"
 #include "clients/volume/copy/copy_progress.hpp"
 #include "clients/volume/copy/tree_listing.hpp"
-#include "common/volumes/escaped_name.hpp"
+#include "protocol/volumes/escaped_name.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "clients/cpp/whole_write.hpp"
 #include "clients/volume/copy/tree_listing.hpp"
-#include "common/volumes/escaped_name.hpp"
+#include "protocol/volumes/escaped_name.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -10,7 +10,7 @@
 
 #include "base/util/checked_mutex.hpp"
 #include "base/util/unix_time.hpp"
-#include "core/cluster/application_report.hpp"
+#include "protocol/reports/application_report.hpp"
 
 namespace quorate::volume {
 

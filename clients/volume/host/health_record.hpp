@@ -6,7 +6,7 @@
 #include <chrono>
 #include <cstdint>
 
-#include "core/cluster/application_report.hpp"
+#include "protocol/reports/application_report.hpp"
 
 namespace quorate::volume {
 

@@ -7,7 +7,7 @@
 
 #include "clients/child/lease_clock.hpp"
 #include "clients/volume/tree/change_outbox.hpp"
-#include "core/volumes/volume_rules.hpp"
+#include "protocol/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
 namespace {

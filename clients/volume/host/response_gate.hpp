@@ -8,7 +8,7 @@
 
 #include "clients/volume/host/run_permit.hpp"
 #include "clients/volume/kernel/wal_mirrors.hpp"
-#include "core/volumes/volume_rules.hpp"
+#include "protocol/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
 

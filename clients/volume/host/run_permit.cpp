@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "clients/child/lease_clock.hpp"
-#include "core/volumes/volume_rules.hpp"
+#include "protocol/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
 

@@ -12,7 +12,7 @@
 #include <string>
 
 #include "clients/volume/sync/follower.hpp"
-#include "core/cluster/application_report.hpp"
+#include "protocol/reports/application_report.hpp"
 
 namespace quorate::volume {
 

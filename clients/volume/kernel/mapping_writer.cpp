@@ -1,7 +1,7 @@
 #include "clients/volume/kernel/mapping_writer.hpp"
 
 #include "base/files/file.hpp"
-#include "common/volumes/escaped_name.hpp"
+#include "protocol/volumes/escaped_name.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -9,7 +9,7 @@
 
 #include "clients/volume/kernel/file_helper.hpp"
 #include "clients/volume/kernel/shared_lock.hpp"
-#include "common/volumes/escaped_name.hpp"
+#include "protocol/volumes/escaped_name.hpp"
 
 namespace quorate::volume {
 namespace {

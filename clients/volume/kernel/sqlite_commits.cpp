@@ -5,9 +5,9 @@
 #include <tuple>
 
 #include "clients/volume/kernel/super_journals.hpp"
-#include "core/volumes/volume_rules.hpp"
 #include "engines/sqlite/format/rollback_journal.hpp"
 #include "engines/sqlite/pages/layout/page_layout.hpp"
+#include "protocol/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -7,8 +7,8 @@
 
 #include "base/util/whole_number.hpp"
 #include "clients/volume/tree/super_journal_name.hpp"
-#include "core/volumes/volume_rules.hpp"
 #include "engines/sqlite/format/rollback_journal.hpp"
+#include "protocol/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
 namespace {

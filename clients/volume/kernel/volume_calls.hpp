@@ -16,7 +16,7 @@
 #include "clients/volume/kernel/sync_mode.hpp"
 #include "clients/volume/kernel/wal_mirrors.hpp"
 #include "clients/volume/sync/shipper.hpp"
-#include "core/volumes/volume_rules.hpp"
+#include "protocol/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
 

@@ -3,8 +3,8 @@
 #include <cerrno>
 #include <system_error>
 
-#include "core/volumes/volume_rules.hpp"
 #include "engines/sqlite/format/wal_scanner.hpp"
+#include "protocol/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
 namespace {

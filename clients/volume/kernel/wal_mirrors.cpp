@@ -5,7 +5,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/volumes/volume_rules.hpp"
+#include "protocol/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
 

@@ -1,6 +1,6 @@
 #include "clients/volume/kernel/wal_sight.hpp"
 
-#include "core/volumes/volume_rules.hpp"
+#include "protocol/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
 namespace {

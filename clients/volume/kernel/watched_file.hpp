@@ -10,7 +10,7 @@
 #include "base/util/checked_mutex.hpp"
 #include "clients/volume/kernel/blank_commits.hpp"
 #include "clients/volume/kernel/commit_frames.hpp"
-#include "core/volumes/volume_rows.hpp"
+#include "protocol/volumes/volume_rows.hpp"
 
 namespace quorate::volume {
 

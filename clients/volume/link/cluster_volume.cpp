@@ -5,7 +5,7 @@
 #include "base/util/waiting.hpp"
 #include "clients/cpp/database_list.hpp"
 #include "clients/cpp/known_members.hpp"
-#include "core/cluster/database_info.hpp"
+#include "protocol/databases/database_names.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -11,7 +11,7 @@
 #include "clients/cpp/cluster_client.hpp"
 #include "clients/volume/link/stuck_steps.hpp"
 #include "clients/volume/link/volume_link.hpp"
-#include "core/cluster/database_id.hpp"
+#include "protocol/databases/database_id.hpp"
 
 namespace quorate::volume {
 

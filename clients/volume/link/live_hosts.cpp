@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "clients/cpp/database_list.hpp"
-#include "core/cluster/database_info.hpp"
+#include "protocol/databases/database_names.hpp"
 
 namespace quorate::volume {
 namespace {

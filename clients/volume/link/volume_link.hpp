@@ -3,8 +3,8 @@
 // Threads: any. Calls block for a bounded time.
 #pragma once
 
-#include "core/volumes/volume_query.hpp"
-#include "core/volumes/volume_step.hpp"
+#include "protocol/volumes/volume_query.hpp"
+#include "protocol/volumes/volume_step.hpp"
 
 namespace quorate::volume {
 

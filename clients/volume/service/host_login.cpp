@@ -8,7 +8,7 @@
 #include "clients/cpp/database_list.hpp"
 #include "clients/cpp/login_of_root.hpp"
 #include "clients/fuse/mount_lease.hpp"
-#include "common/volumes/host_user.hpp"
+#include "protocol/volumes/host_user.hpp"
 
 namespace quorate::volume {
 namespace {

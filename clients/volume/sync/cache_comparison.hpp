@@ -9,7 +9,7 @@
 #include <optional>
 
 #include "clients/volume/tree/cached_blocks.hpp"
-#include "core/volumes/volume_query.hpp"
+#include "protocol/volumes/volume_query.hpp"
 
 namespace quorate::volume {
 

@@ -12,7 +12,7 @@
 #include "clients/volume/sync/history_watch.hpp"
 #include "clients/volume/sync/link_faults.hpp"
 #include "clients/volume/sync/replica_builder.hpp"
-#include "core/volumes/volume_rules.hpp"
+#include "protocol/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
 namespace {

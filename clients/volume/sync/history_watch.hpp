@@ -9,7 +9,7 @@
 #include <optional>
 
 #include "clients/child/lease_clock.hpp"
-#include "core/volumes/volume_state.hpp"
+#include "protocol/volumes/volume_state.hpp"
 
 namespace quorate::volume {
 

@@ -4,7 +4,7 @@
 
 #include "base/util/waiting.hpp"
 #include "clients/volume/sync/link_faults.hpp"
-#include "core/volumes/volume_rules.hpp"
+#include "protocol/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
 namespace {

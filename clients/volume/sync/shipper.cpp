@@ -8,7 +8,7 @@
 #include "base/util/waiting.hpp"
 #include "clients/volume/sync/owner_channel.hpp"
 #include "clients/volume/tree/change_outbox.hpp"
-#include "core/volumes/volume_rules.hpp"
+#include "protocol/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -8,7 +8,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "core/volumes/volume_rows.hpp"
+#include "protocol/volumes/volume_rows.hpp"
 
 namespace quorate::volume {
 

@@ -10,7 +10,7 @@
 
 #include "base/files/file.hpp"
 #include "clients/volume/tree/volume_cache.hpp"
-#include "core/volumes/volume_rows.hpp"
+#include "protocol/volumes/volume_rows.hpp"
 
 namespace quorate::volume {
 

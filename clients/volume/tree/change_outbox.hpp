@@ -8,7 +8,7 @@
 
 #include "base/util/error.hpp"
 #include "clients/volume/tree/tree_calls.hpp"
-#include "core/volumes/volume_state.hpp"
+#include "protocol/volumes/volume_state.hpp"
 
 namespace quorate::volume {
 

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <utility>
 
-#include "core/volumes/volume_rows.hpp"
+#include "protocol/volumes/volume_rows.hpp"
 
 namespace quorate::volume {
 

@@ -6,7 +6,7 @@
 #include <cstdint>
 #include <expected>
 
-#include "core/volumes/volume_rows.hpp"
+#include "protocol/volumes/volume_rows.hpp"
 
 namespace quorate::volume {
 

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "core/volumes/volume_rules.hpp"
+#include "protocol/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
 

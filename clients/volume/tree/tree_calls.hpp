@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "base/util/byte_ranges.hpp"
-#include "core/volumes/edit_script.hpp"
-#include "core/volumes/volume_rows.hpp"
+#include "protocol/volumes/edit_script.hpp"
+#include "protocol/volumes/volume_rows.hpp"
 
 namespace quorate::volume {
 

@@ -2,7 +2,7 @@
 
 #include <spdlog/spdlog.h>
 
-#include "core/volumes/volume_query.hpp"
+#include "protocol/volumes/volume_query.hpp"
 
 namespace quorate::volume {
 

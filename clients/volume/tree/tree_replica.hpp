@@ -8,7 +8,7 @@
 #include "clients/volume/tree/cached_blocks.hpp"
 #include "clients/volume/tree/inode_table.hpp"
 #include "clients/volume/tree/name_table.hpp"
-#include "core/volumes/volume_state.hpp"
+#include "protocol/volumes/volume_state.hpp"
 
 namespace quorate::volume {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <iterator>
 
-#include "core/volumes/volume_rules.hpp"
+#include "protocol/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -11,7 +11,7 @@
 
 #include "clients/volume/tree/tree_calls.hpp"
 #include "clients/volume/tree/tree_replica.hpp"
-#include "core/volumes/volume_step.hpp"
+#include "protocol/volumes/volume_step.hpp"
 
 namespace quorate::volume {
 

@@ -7,7 +7,7 @@
 #include "base/files/file.hpp"
 #include "base/util/digest.hpp"
 #include "clients/cpp/user_cache.hpp"
-#include "core/cluster/database_info.hpp"
+#include "protocol/databases/database_names.hpp"
 
 namespace quorate::volume {
 namespace {

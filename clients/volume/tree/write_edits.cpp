@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "core/volumes/volume_rules.hpp"
+#include "protocol/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -16,7 +16,7 @@
 
 #include "base/util/error.hpp"
 #include "base/util/memory_budget.hpp"
-#include "core/data/query.hpp"
+#include "protocol/sql/query.hpp"
 
 namespace quorate {
 

@@ -9,11 +9,11 @@
 #include <filesystem>
 
 #include "base/util/shared_value.hpp"
-#include "core/data/rights.hpp"
 #include "core/telemetry/database_activity.hpp"
 #include "engines/sqlite/base/request_limits.hpp"
 #include "engines/sqlite/connection/authorizer.hpp"
 #include "engines/sqlite/functions/functions.hpp"
+#include "protocol/sql/rights.hpp"
 
 namespace quorate {
 

@@ -9,10 +9,10 @@
 #include <utility>
 #include <vector>
 
-#include "core/data/rights.hpp"
 #include "engines/sqlite/diff/database_image.hpp"
 #include "engines/sqlite/diff/row_layout.hpp"
 #include "engines/sqlite/undo/foreign_key.hpp"
+#include "protocol/sql/rights.hpp"
 
 namespace quorate::diff {
 

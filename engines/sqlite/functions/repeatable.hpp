@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "core/data/transaction.hpp"
+#include "protocol/sql/transaction.hpp"
 
 struct sqlite3;
 

@@ -11,10 +11,10 @@
 #include <string>
 #include <string_view>
 
-#include "core/data/transaction.hpp"
 #include "engines/sqlite/history/batch_history.hpp"
 #include "engines/sqlite/history/recorded_tables.hpp"
 #include "engines/sqlite/history/unrecorded_parents.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate {
 

@@ -6,8 +6,8 @@
 #include <memory>
 #include <optional>
 
-#include "core/pages/page_query.hpp"
 #include "engines/sqlite/pages/copy/pinned_copy.hpp"
+#include "protocol/pages/page_query.hpp"
 
 namespace quorate {
 

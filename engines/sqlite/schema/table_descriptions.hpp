@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "core/data/query.hpp"
-#include "core/data/table_description.hpp"
+#include "protocol/sql/query.hpp"
+#include "protocol/sql/table_description.hpp"
 
 namespace quorate {
 

@@ -8,9 +8,9 @@
 
 #include "base/util/ascii.hpp"
 #include "base/util/quoting.hpp"
-#include "core/data/rights.hpp"
 #include "engines/sqlite/base/pragmas.hpp"
 #include "engines/sqlite/schema/table_list.hpp"
+#include "protocol/sql/rights.hpp"
 
 namespace quorate {
 namespace {

@@ -15,11 +15,11 @@
 #include <vector>
 
 #include "base/util/shared_value.hpp"
-#include "core/data/rights.hpp"
 #include "engines/sqlite/undo/foreign_key.hpp"
 #include "engines/sqlite/undo/identity_check.hpp"
 #include "engines/sqlite/undo/net_changes.hpp"
 #include "engines/sqlite/undo/undo_writer.hpp"
+#include "protocol/sql/rights.hpp"
 
 namespace quorate {
 

@@ -9,11 +9,11 @@
 
 #include "base/util/error.hpp"
 #include "base/util/shared_value.hpp"
-#include "core/data/rights.hpp"
 #include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/history/batch_history.hpp"
 #include "engines/sqlite/undo/identity_check.hpp"
 #include "engines/sqlite/undo/net_changes.hpp"
+#include "protocol/sql/rights.hpp"
 
 namespace quorate {
 

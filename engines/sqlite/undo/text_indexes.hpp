@@ -7,7 +7,7 @@
 #include <set>
 #include <string>
 
-#include "core/data/rights.hpp"
+#include "protocol/sql/rights.hpp"
 
 namespace quorate {
 

@@ -4,8 +4,8 @@
 #pragma once
 
 #include "base/util/shared_value.hpp"
-#include "core/data/rights.hpp"
 #include "engines/sqlite/base/request_limits.hpp"
+#include "protocol/sql/rights.hpp"
 
 struct sqlite3;
 

@@ -3,10 +3,10 @@
 #include <utility>
 
 #include "base/util/digest.hpp"
-#include "core/volumes/edit_script.hpp"
-#include "core/volumes/volume_bytes.hpp"
-#include "core/volumes/volume_rules.hpp"
 #include "engines/sqlite/volumes/stored_blocks.hpp"
+#include "protocol/volumes/edit_script.hpp"
+#include "protocol/volumes/volume_bytes.hpp"
+#include "protocol/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -9,7 +9,7 @@
 #include <set>
 #include <string>
 
-#include "core/volumes/volume_rows.hpp"
+#include "protocol/volumes/volume_rows.hpp"
 
 namespace quorate::volume {
 

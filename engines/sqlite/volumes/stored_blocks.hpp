@@ -5,8 +5,8 @@
 #include <string>
 #include <string_view>
 
-#include "core/volumes/volume_query.hpp"
 #include "engines/sqlite/volumes/volume_tables.hpp"
+#include "protocol/volumes/volume_query.hpp"
 
 namespace quorate::volume {
 

@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <optional>
 
-#include "core/volumes/volume_bytes.hpp"
 #include "engines/sqlite/volumes/edit_log.hpp"
 #include "engines/sqlite/volumes/stored_blocks.hpp"
 #include "engines/sqlite/volumes/volume_garbage.hpp"
+#include "protocol/volumes/volume_bytes.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <optional>
 
-#include "core/volumes/volume_bytes.hpp"
-#include "core/volumes/volume_rules.hpp"
+#include "protocol/volumes/volume_bytes.hpp"
+#include "protocol/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
 namespace {

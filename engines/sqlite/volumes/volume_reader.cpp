@@ -5,10 +5,10 @@
 #include <mutex>
 #include <utility>
 
-#include "core/volumes/volume_bytes.hpp"
 #include "engines/sqlite/volumes/edit_log.hpp"
 #include "engines/sqlite/volumes/stored_blocks.hpp"
 #include "engines/sqlite/volumes/volume_garbage.hpp"
+#include "protocol/volumes/volume_bytes.hpp"
 
 namespace quorate::volume {
 namespace {

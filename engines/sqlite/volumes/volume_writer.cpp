@@ -4,11 +4,11 @@
 
 #include "base/util/digest.hpp"
 #include "base/util/unix_time.hpp"
-#include "core/volumes/volume_bytes.hpp"
-#include "core/volumes/volume_rules.hpp"
 #include "engines/sqlite/volumes/volume_changes.hpp"
 #include "engines/sqlite/volumes/volume_garbage.hpp"
 #include "engines/sqlite/volumes/volume_space.hpp"
+#include "protocol/volumes/volume_bytes.hpp"
+#include "protocol/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
 namespace {

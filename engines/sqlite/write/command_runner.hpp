@@ -1,12 +1,12 @@
 // Runs commands (core/commands/command.hpp) in a draft's SQL session. MountWrites runs a PageStep.
 #pragma once
 
-#include "core/data/transaction.hpp"
 #include "engines/common/result_budget.hpp"
 #include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/history/batch_history.hpp"
 #include "engines/sqlite/pages/history/history_store.hpp"
 #include "engines/sqlite/volumes/volume_writer.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate {
 

@@ -7,9 +7,9 @@
 
 #include <cstdint>
 
-#include "core/data/transaction.hpp"
 #include "core/storage/prepare_limits.hpp"
 #include "engines/sqlite/pages/copy/page_copy.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate {
 

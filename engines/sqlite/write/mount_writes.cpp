@@ -6,11 +6,11 @@
 #include "core/cluster/database_info.hpp"
 #include "core/commands/page_command.hpp"
 #include "core/data/turn_step.hpp"
-#include "core/pages/mount_rules.hpp"
 #include "core/volumes/volume_results.hpp"
 #include "core/writing/maintenance.hpp"
 #include "engines/sqlite/pages/history/mount_notes.hpp"
 #include "engines/sqlite/volumes/volume_schema.hpp"
+#include "protocol/pages/mount_rules.hpp"
 
 namespace quorate {
 namespace {

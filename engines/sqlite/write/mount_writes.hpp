@@ -1,4 +1,5 @@
-// Runs the steps of mounts (core/pages/page_step.hpp) in a draft, and knows who owns the database.
+// Runs the steps of mounts (protocol/pages/page_step.hpp) in a draft, and knows who owns the
+// database.
 //
 // Threads: the engine's. Everything here may throw SQLite::Exception and ThrownError.
 #pragma once
@@ -6,9 +7,9 @@
 #include <cstdint>
 #include <optional>
 
-#include "core/pages/page_step.hpp"
 #include "engines/sqlite/history/batch_history.hpp"
 #include "engines/sqlite/write/page_intake.hpp"
+#include "protocol/pages/page_step.hpp"
 
 namespace quorate {
 

@@ -3,10 +3,10 @@
 #include <string>
 #include <string_view>
 
-#include "core/pages/mount_rules.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/pages/draft/draft_vfs.hpp"
+#include "protocol/pages/mount_rules.hpp"
 
 namespace quorate {
 namespace {

@@ -8,9 +8,9 @@
 #include <cstdint>
 #include <vector>
 
-#include "core/pages/page_list.hpp"
 #include "core/storage/prepare_limits.hpp"
 #include "engines/sqlite/pages/draft/draft.hpp"
+#include "protocol/pages/page_list.hpp"
 
 namespace quorate {
 

@@ -7,10 +7,10 @@
 // Threads: the connection's. Everything here may throw SQLite::Exception.
 #pragma once
 
-#include "core/data/transaction.hpp"
 #include "engines/sqlite/base/statement_text.hpp"
 #include "engines/sqlite/connection/connection.hpp"
 #include "engines/sqlite/schema/missing_rows.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate {
 

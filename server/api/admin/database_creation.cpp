@@ -6,8 +6,8 @@
 
 #include "base/util/digest.hpp"
 #include "base/util/random_number.hpp"
-#include "common/volumes/fork_name.hpp"
 #include "core/catalog/catalog.hpp"
+#include "protocol/volumes/fork_name.hpp"
 #include "server/api/idempotency_header.hpp"
 #include "server/http/await_result.hpp"
 #include "server/http/problem.hpp"

@@ -8,7 +8,7 @@
 #include <set>
 #include <string>
 
-#include "core/cluster/database_id.hpp"
+#include "protocol/databases/database_id.hpp"
 #include "server/api/cluster_services.hpp"
 
 namespace quorate {

@@ -4,7 +4,7 @@
 
 #include <boost/asio/awaitable.hpp>
 
-#include "core/cluster/database_id.hpp"
+#include "protocol/databases/database_id.hpp"
 #include "server/api/cluster_services.hpp"
 #include "server/http/http_message.hpp"
 

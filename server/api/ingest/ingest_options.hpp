@@ -6,7 +6,7 @@
 
 #include "common/csv/csv_options.hpp"
 #include "core/cluster/cluster_config.hpp"
-#include "core/data/transaction.hpp"
+#include "protocol/sql/transaction.hpp"
 #include "server/http/http_message.hpp"
 #include "server/json/json_reader.hpp"
 

@@ -1,6 +1,6 @@
 #include "server/api/ingest/ingest_target.hpp"
 
-#include "core/data/table_description.hpp"
+#include "protocol/sql/table_description.hpp"
 #include "server/api/handler_tools.hpp"
 
 namespace quorate {

@@ -8,7 +8,7 @@
 
 #include "core/cluster/cluster_config.hpp"
 #include "core/coordinator/coordinator.hpp"
-#include "core/data/query.hpp"
+#include "protocol/sql/query.hpp"
 #include "server/http/http_message.hpp"
 #include "server/json/json_reader.hpp"
 #include "server/json/rows_json.hpp"

@@ -5,7 +5,7 @@
 #include <memory>
 #include <string>
 
-#include "core/data/query.hpp"
+#include "protocol/sql/query.hpp"
 #include "server/json/rows_json.hpp"
 
 namespace quorate {

@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "core/cluster/cluster_config.hpp"
-#include "core/data/transaction.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate {
 

@@ -7,8 +7,8 @@
 #include <string>
 #include <vector>
 
-#include "core/cluster/database_id.hpp"
 #include "core/wire/transaction_codec.hpp"
+#include "protocol/databases/database_id.hpp"
 #include "server/api/kept_statements.hpp"
 
 namespace quorate {

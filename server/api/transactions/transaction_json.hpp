@@ -8,7 +8,7 @@
 #include "base/json/json_writer.hpp"
 #include "core/cluster/cluster_config.hpp"
 #include "core/coordinator/coordinator.hpp"
-#include "core/data/transaction.hpp"
+#include "protocol/sql/transaction.hpp"
 #include "server/json/json_reader.hpp"
 
 namespace quorate {

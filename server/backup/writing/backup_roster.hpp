@@ -14,7 +14,7 @@
 #include <vector>
 
 #include "core/data/answers.hpp"
-#include "core/data/transaction.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate {
 

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "core/consensus/types.hpp"
-#include "core/data/transaction.hpp"
+#include "protocol/sql/transaction.hpp"
 
 namespace quorate::door {
 

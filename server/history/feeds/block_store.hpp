@@ -6,7 +6,7 @@
 #include <map>
 #include <utility>
 
-#include "core/cluster/database_id.hpp"
+#include "protocol/databases/database_id.hpp"
 #include "server/history/feeds/decoded_block.hpp"
 
 namespace quorate {

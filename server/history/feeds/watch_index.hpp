@@ -10,7 +10,7 @@
 #include <unordered_set>
 #include <vector>
 
-#include "core/data/rights.hpp"
+#include "protocol/sql/rights.hpp"
 #include "server/history/feeds/decoded_block.hpp"
 #include "server/history/feeds/row_matcher.hpp"
 

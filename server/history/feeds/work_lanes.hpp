@@ -7,8 +7,8 @@
 #include <functional>
 #include <semaphore>
 
-#include "core/data/query.hpp"
 #include "core/runtime/thread_executor.hpp"
+#include "protocol/sql/query.hpp"
 
 namespace quorate {
 

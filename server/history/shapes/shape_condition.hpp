@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "core/data/query.hpp"
+#include "protocol/sql/query.hpp"
 #include "server/history/feeds/row_matcher.hpp"
 
 namespace quorate {

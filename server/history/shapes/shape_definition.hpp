@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "core/data/table_description.hpp"
+#include "protocol/sql/table_description.hpp"
 #include "server/history/shapes/shape_condition.hpp"
 #include "server/history/shapes/shape_request.hpp"
 #include "server/history/shapes/shape_values.hpp"

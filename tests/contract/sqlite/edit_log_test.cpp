@@ -6,9 +6,9 @@
 #include <array>
 #include <random>
 
-#include "core/volumes/edit_script.hpp"
 #include "engines/sqlite/volumes/stored_blocks.hpp"
 #include "engines/sqlite/volumes/volume_changes.hpp"
+#include "protocol/volumes/edit_script.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -5,7 +5,7 @@
 #include <span>
 #include <string_view>
 
-#include "core/pages/mount_rules.hpp"
+#include "protocol/pages/mount_rules.hpp"
 #include "tests/mount/sim/plan.hpp"
 
 namespace quorate::mount_sim {

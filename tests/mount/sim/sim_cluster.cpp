@@ -9,10 +9,10 @@
 
 #include "core/coordinator/coordinator.hpp"
 #include "core/node/db_node.hpp"
-#include "core/pages/page_step.hpp"
 #include "core/storage/snapshot_files.hpp"
 #include "engines/memory/memory_engine.hpp"
 #include "engines/registry.hpp"
+#include "protocol/pages/page_step.hpp"
 #include "server/api/served_database.hpp"
 #include "server/cluster/node_databases.hpp"
 #include "server/http/overdue_results.hpp"

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cstring>
 
-#include "core/pages/mount_rules.hpp"
+#include "protocol/pages/mount_rules.hpp"
 #include "tests/mount/sim/sim_mount.hpp"
 
 namespace quorate::mount_sim {

@@ -1,6 +1,6 @@
 #include "tests/volume/sim/controls.hpp"
 
-#include "core/volumes/volume_rules.hpp"
+#include "protocol/volumes/volume_rules.hpp"
 #include "tests/volume/sim/plan.hpp"
 
 namespace quorate::volume::simulation {

@@ -8,10 +8,10 @@
 #include <string_view>
 
 #include "base/util/digest.hpp"
-#include "core/pages/page_step.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/pages/history/history_store.hpp"
 #include "engines/sqlite/pages/layout/page_layout.hpp"
+#include "protocol/pages/page_step.hpp"
 
 namespace quorate::pages {
 

@@ -9,7 +9,7 @@
 #include <stdexcept>
 
 #include "clients/volume/link/volume_link.hpp"
-#include "core/volumes/edit_script.hpp"
+#include "protocol/volumes/edit_script.hpp"
 
 namespace quorate::volume {
 

@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "core/cluster/mount_report.hpp"
+#include "protocol/reports/mount_report.hpp"
 
 namespace quorate::volume {
 namespace {

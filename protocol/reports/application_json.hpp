@@ -1,0 +1,17 @@
+// An application's state, as its host reports it and the API shows it.
+#pragma once
+
+#include "base/json/json_tree.hpp"
+#include "protocol/reports/application_report.hpp"
+
+namespace quorate {
+
+// A host without an application gets no such field.
+inline void add_application(JsonTree& host, const ApplicationReport& application) {
+  if (application.state == ApplicationReport::State::none) return;
+  host["application"] = {{"state", to_string(application.state)},
+                         {"exit_code", application.exit_code},
+                         {"failures", application.failures}};
+}
+
+}  // namespace quorate
