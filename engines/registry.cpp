@@ -4,7 +4,6 @@
 
 #include <map>
 
-#include "engines/memory/memory_engine.hpp"
 #include "engines/postgres/postgres_engine.hpp"
 #include "engines/postgres/postgres_replication.hpp"
 #include "engines/sqlite/connection/sqlite_setup.hpp"
@@ -17,7 +16,6 @@ using Factory = Result<std::unique_ptr<ReplicatedEngine>> (*)(const EngineOption
 
 const std::map<std::string, Factory>& replicated_engines() {
   static const std::map<std::string, Factory> map{
-      {"memory", &open_memory_engine},
       {"sqlite", &open_sqlite_engine},
   };
   return map;
@@ -48,10 +46,6 @@ Result<std::unique_ptr<ReplicatedEngine>> open_engine(const std::string& name,
   known.resize(known.size() - 2);
   return fail(ErrorCode::not_found,
               "There is no engine \"" + name + "\". Known engines: " + known + ".");
-}
-
-void forget_database(const std::string& name, const std::string& uri) {
-  if (name == "memory") forget_memory_disk(uri);
 }
 
 std::optional<SharedEngine> find_shared_engine(const std::string& name) {

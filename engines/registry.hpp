@@ -16,9 +16,6 @@ namespace quorate {
 Result<std::unique_ptr<ReplicatedEngine>> open_engine(const std::string& name,
                                                       const EngineOptions& options);
 
-// Frees what the engine keeps of a closed database outside of its files, which are being removed.
-void forget_database(const std::string& name, const std::string& uri);
-
 // Engines that Quorate replicates.
 std::vector<std::string> engine_names();
 

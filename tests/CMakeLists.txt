@@ -1,5 +1,7 @@
 # One folder per kind of test; each makes its own executable and add_test()s it, and `./dev test` runs them by folder.
 
+add_subdirectory(${PROJECT_SOURCE_DIR}/engines/memory memory_engine)
+
 # The main() of a doctest executable, without and with the engines.
 add_library(doctest_main STATIC doctest_main.cpp)
 target_link_libraries(doctest_main PUBLIC doctest::doctest)

@@ -470,11 +470,6 @@ MemoryDisks& memory_disks() {
 
 }  // namespace
 
-void forget_memory_disk(const std::string& uri) {
-  const std::lock_guard lock(memory_disks().mutex);
-  memory_disks().by_uri.erase(uri);
-}
-
 Result<std::unique_ptr<ReplicatedEngine>> open_memory_engine(const EngineOptions& options) {
   const std::lock_guard lock(memory_disks().mutex);
   std::shared_ptr<MemoryDisk>& disk = memory_disks().by_uri[options.uri];

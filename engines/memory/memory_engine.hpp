@@ -112,6 +112,5 @@ class MemoryEngine : public ReplicatedEngine {
 // Factory for the registry. Engines that are opened with the same URI in one process share a disk,
 // which lives until it is forgotten.
 Result<std::unique_ptr<ReplicatedEngine>> open_memory_engine(const EngineOptions& options);
-void forget_memory_disk(const std::string& uri);
 
 }  // namespace quorate

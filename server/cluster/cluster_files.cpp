@@ -251,9 +251,7 @@ Result<NodeFiles> open_node_files(const std::string& engine_name, const NodeConf
     return files;
   }
 
-  if (engine_name != "memory") {
-    if (auto created = create_parent(node.database); !created) return fail(created);
-  }
+  if (auto created = create_parent(node.database); !created) return fail(created);
   files.snapshots = open_snapshot_files(node.log);
   files.is_altered = is_altered(node);
   if (!files.is_altered && files.space->is_low()) forget_closed(node);

@@ -81,7 +81,6 @@ class NodeDatabases final : public DatabaseStore {
 
   Result<void> set_aside(DatabaseId id) override {
     const std::string path = database_path_of(node_, id);
-    forget_database(engine_, path);
     const auto has_files = [](const std::string& database) {
       return std::ranges::any_of(kDatabaseSuffixes,
                                  [&](const char* suffix) { return is_present(database + suffix); });
@@ -101,7 +100,6 @@ class NodeDatabases final : public DatabaseStore {
   // Engines and repairs leave files of many names, so the directory is asked.
   Result<void> remove(DatabaseId id) override {
     const fs::path path = database_path_of(node_, id);
-    forget_database(engine_, path);
     // After a crash, a database file without its state would count as damaged.
     if (is_present(path)) {
       if (auto removed = system_disk().remove(path); !removed) return removed;

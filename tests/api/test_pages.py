@@ -341,13 +341,6 @@ def test_main_cannot_be_mounted(server, mount):
         assert_problem(response, 501, "not_supported")
 
 
-def test_the_memory_engine_has_no_pages(make_server, mount):
-    memory = Mount(make_server("--engine", "memory"), "app")
-    must(memory.server.put("/v1/databases/app", {}))
-    for response in (memory.query(), memory.own(), memory.release()):
-        assert_problem(response, 501, "not_supported")
-    assert not memory.send(mount.prepare(INSERT)).ok
-
 
 # --- Imports ---
 

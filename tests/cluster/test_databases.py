@@ -229,20 +229,6 @@ def test_one_process_is_split_into_three(make_cluster):
     tenants.check_equal()
 
 
-def test_the_memory_engine_has_them_too(make_cluster):
-    cluster = make_cluster(1, [*FORGETFUL, "--engine", "memory"])
-    [node] = cluster
-    for name in "abc":
-        assert node.request("PUT", f"/v1/databases/{name}", {}).status_code == 201
-        statements = [{"sql": "CREATE TABLE t (id INTEGER PRIMARY KEY, v TEXT)"},
-                      {"sql": f"INSERT INTO t (id, v) VALUES (1, '{name}')"}]
-        assert node.request("POST", f"/db/{name}/v1/transactions", {"statements": statements}).status_code == 200
-    for name in "abc":
-        assert node.request("POST", f"/db/{name}/v1/query", {"sql": "SELECT v FROM t"}).json()["rows"] == [[name]]
-        assert node.request("DELETE", f"/v1/databases/{name}").status_code == 204
-    assert wait_until(lambda: not list(directory_of(node).iterdir()), PATIENCE_S)
-
-
 def test_open_databases_fit_the_limit_on_open_files(make_cluster):
     cluster = make_cluster(1, QUICK_STOP, start=False)
     [node] = cluster

@@ -55,7 +55,7 @@ add_executable(contract_tests
   sqlite/page_damage_test.cpp
   sqlite/statement_test.cpp
 )
-target_link_libraries(contract_tests PRIVATE quorate_engines SQLiteCpp SQLite::SQLite3 PkgConfig::XXHASH engine_main)
+target_link_libraries(contract_tests PRIVATE quorate_memory_engine SQLiteCpp SQLite::SQLite3 PkgConfig::XXHASH engine_main)
 set(sqlite_cases *contract/sqlite/*)
 add_test(NAME contract COMMAND contract_tests --source-file-exclude=${sqlite_cases})
 set_tests_properties(contract PROPERTIES ENVIRONMENT QUORATE_TEST_POSTGRES=)

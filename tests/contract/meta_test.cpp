@@ -30,7 +30,7 @@ TEST_CASE("an unknown engine is named, with those that are known") {
   const auto engine = open_engine("oracle", {.uri = "x"});
   REQUIRE_FALSE(engine.has_value());
   CHECK(engine.error().code == ErrorCode::not_found);
-  CHECK(engine.error().message.find("memory, sqlite") != std::string::npos);
+  CHECK(engine.error().message.find("sqlite, postgres") != std::string::npos);
 }
 
 TEST_CASE("meta, position, digest and rows outlive the engine") {

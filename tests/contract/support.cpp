@@ -1,8 +1,5 @@
 #include "tests/contract/support.hpp"
 
-#include "core/storage/prepared_batch.hpp"
-#include "tests/contract/example/example_engine.hpp"
-
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -10,6 +7,7 @@
 #include <cstdlib>
 
 #include "core/storage/prepared_batch.hpp"
+#include "engines/memory/memory_engine.hpp"
 #include "tests/contract/example/example_engine.hpp"
 
 namespace quorate::testing {
@@ -60,12 +58,14 @@ Value text(std::string value) {
 
 std::vector<std::string> test_engine_names() {
   std::vector<std::string> names = engine_names();
+  names.insert(names.begin(), "memory");
   names.emplace_back(kPlainSqlite);
   return names;
 }
 
 Result<std::unique_ptr<ReplicatedEngine>> open_test_engine(const std::string& name,
                                                            const std::filesystem::path& file) {
+  if (name == "memory") return open_memory_engine({.uri = file.string()});
   const bool is_plain = name == kPlainSqlite;
   return open_engine(is_plain ? "sqlite" : name,
                      {.uri = file.string(), .policy = is_plain ? kPlainPolicy : kMainPolicy});

@@ -17,7 +17,8 @@ if(NOT QUORATE_SANITIZE)
     ../sim/sim_disk.cpp
     ../sim/sim_log.cpp
   )
-  target_link_libraries(simulated_system PUBLIC quorate_server quorate_clients SQLiteCpp SQLite::SQLite3)
+  target_link_libraries(simulated_system PUBLIC quorate_memory_engine quorate_server quorate_clients SQLiteCpp
+                        SQLite::SQLite3)
   compile_together(simulated_system ALONE sim/seed_runner.cpp sim/sim_cluster.cpp sim/simulated_system.cpp)
 
   add_executable(quorate-mount-sim

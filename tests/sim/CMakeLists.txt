@@ -29,7 +29,7 @@ add_executable(quorate-sim
   world.cpp
   ../../server/health/cluster_verdicts.cpp
 )
-target_link_libraries(quorate-sim PRIVATE quorate_core quorate_engines quorate_allocator CLI11::CLI11)
+target_link_libraries(quorate-sim PRIVATE quorate_memory_engine quorate_allocator CLI11::CLI11)
 add_test(NAME sim COMMAND quorate-sim --seeds 50)
 # A node fetches a catalog that has its promotion.
 add_test(NAME sim_promotion_in_catalog COMMAND quorate-sim --first 1582883484 --seeds 1)

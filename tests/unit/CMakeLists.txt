@@ -1,6 +1,6 @@
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cpp)
 add_executable(unit_tests ${sources} ../sim/sim_disk.cpp ../sim/sim_log.cpp)
-target_link_libraries(unit_tests PRIVATE doctest_main idle_clock quorate_server quorate_clients)
+target_link_libraries(unit_tests PRIVATE doctest_main idle_clock quorate_memory_engine quorate_server quorate_clients)
 set_source_files_properties(core/consensus/raft_traces_test.cpp PROPERTIES
   COMPILE_DEFINITIONS "QUORATE_TRACES=\"${CMAKE_CURRENT_SOURCE_DIR}/core/consensus/traces\"")
 set_source_files_properties(example/basic_engine_test.cpp PROPERTIES

@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "base/files/file.hpp"
+#include "engines/memory/memory_engine.hpp"
 #include "engines/sqlite/read/database_inspection.hpp"
 #include "tests/contract/sqlite/foreign_files.hpp"
 
@@ -232,9 +233,9 @@ TEST_CASE("plain: a size limit holds exactly with batches in flight, and rows ca
   for (const std::string name : {kPlainSqlite, "memory"}) {
     CAPTURE(name);
     const TemporaryDirectory directory;
-    const auto engine =
-        expect_value(open_engine(name == "memory" ? name : "sqlite",
-                                 {.uri = directory.path() / "db", .policy = kPlainPolicy}));
+    const EngineOptions options{.uri = directory.path() / "db", .policy = kPlainPolicy};
+    const auto engine = expect_value(name == "memory" ? open_memory_engine(options)
+                                                      : open_engine("sqlite", options));
     expect_ok(engine->write_meta(test_meta("n1")));
     expect_ok(engine->execute("CREATE TABLE t (a TEXT)"));
     constexpr std::uint64_t kLimit = 20UL * 4'096;
