@@ -86,12 +86,15 @@ class FileGraph:
         return (endings & self.selective) | (directories & self.below.keys())
 
     def files_of_module(self, directory: str, module: str) -> set[str]:
-        """Several directories are on `sys.path`, so it is any module of that name unless one is beside the source."""
+        """Several directories are on `sys.path`, so it is any module of that name unless the source's group has one."""
         path = module.replace(".", "/")
         if (beside := f"{directory}/{path}.py") in self.selective:
             return {beside}
         starts = {file: file.removesuffix(end) for end in (f"{path}.py", f"{path}/__init__.py")
                   for file in self.by_ending.get(end, ()) if file.startswith("tests/")}
+        group = "/".join(directory.split("/")[:2])
+        if own := {file for file in starts if file.startswith(f"{group}/")}:
+            return own
         # `sys.path` usually gets the directory of a group, unless that is a package.
         usual = {file for file, start in starts.items()
                  if start.count("/") <= 2 and f"{start}__init__.py" not in self.entries}
@@ -111,8 +114,9 @@ class FileGraph:
                 files.add(target)
         if source.endswith(".py"):
             beside = [f"{word}.py" for word in found.words] + ["__init__.py"]
-            beside += ["conftest.py"] if posixpath.basename(source).startswith("test_") else []
             files |= {f"{directory}/{name}" for name in beside} & self.selective
+            if posixpath.basename(source).startswith("test_"):
+                files |= {f"{above}/conftest.py" for above in PurePosixPath(source).parents} & self.selective
         elif BUILD_OF_GROUP.fullmatch(source):
             files |= {path for path in self.below.get(directory, ()) if path.endswith("pp")}
         self.edges[source] = files

@@ -53,7 +53,7 @@ has_cpp_tests() { [[ -f tests/$1/CMakeLists.txt && ($suite != usual || $1 =~ ^(u
 has_ctest_tests() {
   [[ $1 == *_sim ]] || { [[ $1 != volume && $suite != changed ]] && has_cpp_tests "$1" && grep -q add_test "tests/$1/CMakeLists.txt"; }
 }
-has_python_tests() { compgen -G "tests/$1/test_*.py" >/dev/null; }
+has_python_tests() { [[ $1 == api ]] || compgen -G "tests/$1/test_*.py" >/dev/null; }
 result_file() { log_file "$1-$suite-$2.result"; }
 
 # run_ctest PRESET GROUP REPORT: the report keeps the end of each output, which has doctest's summary.

@@ -6,6 +6,8 @@ import pathlib
 import sys
 
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[2]))
+# A feature's tests import those of others by their names alone.
+sys.path[1:1] = sorted({str(file.parent) for file in pathlib.Path(__file__).resolve().parent.glob("*/test_*.py")})
 
 import contract  # noqa: E402  (the harness is found only now)
 import pytest  # noqa: E402

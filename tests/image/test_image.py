@@ -8,7 +8,7 @@ import sys
 import pytest
 import requests
 
-sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[1] / name) for name in ("api", "..")]
+sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[1] / name) for name in ("api", "api/documents", "..")]
 
 from s3_server import BUCKET, KEY, SECRET, s3_server  # noqa: E402
 from test_recipes import ROOT, follow, follow_readme  # noqa: E402

@@ -10,7 +10,7 @@ rules:
   openapi-tags-alphabetical: off  # they come in the order in which a reader needs them
   oas3-parameter-description: error
   oas3-valid-media-example: error
-  oas3-valid-schema-example: off  # takes an example with a type and a default for a schema; tests/api/test_openapi.py checks
+  oas3-valid-schema-example: off  # takes an example with a type and a default for a schema; tests/api/documents/test_openapi.py checks
   contact-properties: off
 
   schema-description:

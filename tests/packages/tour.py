@@ -6,6 +6,7 @@ import pathlib
 import sys
 import types
 
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "api/documents"))
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "api"))
 
 from test_recipes import ROOT, follow, follow_readme

@@ -22,7 +22,7 @@ UPGRADED = "is upgraded"
 
 @pytest.fixture(scope="module")
 def die_at_call():
-    return library_of(ROOT / "tests/api/die_at_call.c")
+    return library_of(ROOT / "tests/api/nodes/die_at_call.c")
 
 
 def write_more(cluster, server):

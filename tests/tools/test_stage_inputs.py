@@ -36,7 +36,7 @@ def readers(graph):
     ("CHANGELOG.md", {"packages", "machines", "image", "build-image", "gcc"}),
     ("tests/cluster/test_witness.py", {"cluster", "lint-new"}),
     ("tests/released/test_stored_data.py", {"released", "lint-new"}),
-    ("tests/api/test_csv.py", {"api", "lint-new"})])
+    ("tests/api/imports/test_csv.py", {"api", "lint-new"})])
 def test_only_these_stages_read_a_file(readers, path, stages):
     assert readers(path) == stages | {"tools"}
 

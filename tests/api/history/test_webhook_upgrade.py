@@ -1,6 +1,6 @@
 """A webhook that release de06dacc stored, and whose receiver has only the first part of a transaction.
 
-To record the fixture: QUORATE_BINARY=THAT_RELEASE python3 tests/api/test_webhook_upgrade.py
+To record the fixture: QUORATE_BINARY=THAT_RELEASE python3 tests/api/history/test_webhook_upgrade.py
 """
 
 import hashlib
@@ -14,7 +14,7 @@ from test_webhook_parts import fill, wait_for_row
 from test_webhooks import FLAGS, Hooks
 from webhook_receiver import Message, Receiver
 
-FIXTURE = ROOT / "tests/api/webhook_between_parts.tar.xz"
+FIXTURE = ROOT / "tests/api/history/webhook_between_parts.tar.xz"
 ROWS = 25000
 KEEP_SECONDS = 100 * 365 * 86400
 

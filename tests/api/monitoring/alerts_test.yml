@@ -1,6 +1,6 @@
 # For `promtool test rules`: when each alert of docs/operating/monitoring/alerts.yml fires, and that a healthy cluster has none.
 rule_files:
-  - ../../docs/operating/monitoring/alerts.yml
+  - ../../../docs/operating/monitoring/alerts.yml
 evaluation_interval: 1m
 
 tests:

@@ -9,7 +9,7 @@ import subprocess
 import pytest
 from migrating import Migrator, step
 
-TOOLS = pathlib.Path(__file__).resolve().parents[2] / "build/tools"
+TOOLS = pathlib.Path(__file__).resolve().parents[3] / "build/tools"
 # They would look for updates, and report their use.
 OFFLINE = ["unshare", "--map-root-user", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "offline"]
 

@@ -1,6 +1,6 @@
 """Checks every fenced block of README.md and docs/, and the commands in their prose.
 
-test_recipes.py also runs whole pages. For one page: pytest tests/api/test_manual.py -k backups"""
+test_recipes.py also runs whole pages. For one page: pytest tests/api/documents/test_manual.py -k backups"""
 
 import ast
 import configparser
@@ -16,7 +16,7 @@ from conftest import ROOT
 from manual_commands import Settings, check_command, parse_quorate
 
 # These blocks are given to the real program by another test.
-RUN_ELSEWHERE = {("docs/operating/proxies.md", language): "tests/api/test_proxies.py"
+RUN_ELSEWHERE = {("docs/operating/proxies.md", language): "tests/api/transport/test_proxies.py"
                  for language in ("haproxy", "nginx", "caddy")}
 JSON_TOKEN = re.compile(
     r'\s*(?:(\.\.\.|[][{}:,])|("(?:[^"\\\n]|\\.)*")|true|false|null|-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?)')
@@ -82,7 +82,7 @@ class Page:
             return [] if self.name in (ROOT / test).read_text() else [f"{test} no longer runs this block."]
         if block.language not in PARSERS:
             return [f"Nothing checks a block of `{block.language}`. Use one of {[*PARSERS, 'toml', 'sql', 'sh']}, or "
-                    "`text` for output. Or add to PARSERS or RUN_ELSEWHERE in tests/api/test_manual.py."]
+                    "`text` for output. Or add to PARSERS or RUN_ELSEWHERE in tests/api/documents/test_manual.py."]
         try:
             PARSERS[block.language](block.text)
         except (ValueError, SyntaxError, yaml.YAMLError, configparser.Error) as error:

@@ -3,7 +3,7 @@
 import re
 from pathlib import Path
 
-CONSOLE = Path(__file__).parents[2] / "server/console"
+CONSOLE = Path(__file__).parents[3] / "server/console"
 INLINE = "(?:a|code|em|kbd|strong|time)"
 LOST_SPACE = re.compile(
     rf"""[\w.,:;?!…)] *\n *(?:<{INLINE}\b|\$\{{(?!" "))"""

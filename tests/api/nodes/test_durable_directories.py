@@ -12,7 +12,7 @@ from tests.harness.preloading import library_of
 
 def test_the_parent_of_every_directory_that_stays_is_synced(make_server: Any, tmp_path: pathlib.Path) -> None:
     trace, place = tmp_path / "trace", tmp_path / "backups/of/shop"
-    library = library_of(ROOT / "tests/api/trace_directories.c")
+    library = library_of(ROOT / "tests/api/nodes/trace_directories.c")
     environment = {"LD_PRELOAD": str(library), "TRACE_FILE": str(trace)}
     server = make_server("--db", "deep/below/n1.db", "--backup-to", place, *EVERY, "--backup-snapshot-every-ms", 300,
                          environment=environment)

@@ -103,7 +103,7 @@ def make_traffic(cluster):
 @needs_prometheus
 def test_each_alert_fires_when_it_should():
     promtool("check", "rules", RULES)
-    promtool("test", "rules", ROOT / "tests/api/alerts_test.yml")
+    promtool("test", "rules", ROOT / "tests/api/monitoring/alerts_test.yml")
 
 
 def test_alerts_say_what_to_do():
