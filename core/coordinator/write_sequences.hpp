@@ -8,7 +8,7 @@
 #include <mutex>
 #include <optional>
 
-#include "core/host/submission.hpp"
+#include "core/services/submission.hpp"
 
 namespace quorate {
 

@@ -4,8 +4,8 @@
 
 namespace quorate {
 
-CatalogChanges::CatalogChanges(const LaneHost& host) : host_(host) {
-  host.catalog.read([this](const Catalog& catalog) {
+CatalogChanges::CatalogChanges(const LaneServices& services) : services_(services) {
+  services.catalog.read([this](const Catalog& catalog) {
     for (const auto& [id, record] : catalog.records()) {
       if (record.info.name.empty()) unnamed_[id];
     }
@@ -13,21 +13,21 @@ CatalogChanges::CatalogChanges(const LaneHost& host) : host_(host) {
 }
 
 void CatalogChanges::propose(Term term, CatalogChange change, Done done) {
-  change.clock_ms = host_.timers.wall_clock_us() / 1'000;
-  host_.consensus.propose({.term = term,
-                           .kind = EntryKind::catalog,
-                           .payload = std::make_shared<const std::string>(encode(change)),
-                           .database = change.id},
-                          [this, done = std::move(done)](ProposalAnswer answer) mutable {
-                            if (answer.refusal != Refusal::none)
-                              return done(fail(not_leader(host_.node.id())));
-                            const std::lock_guard lock(mutex_);
-                            proposed_.emplace(answer.position, std::move(done));
-                          });
+  change.clock_ms = services_.timers.wall_clock_us() / 1'000;
+  services_.consensus.propose({.term = term,
+                               .kind = EntryKind::catalog,
+                               .payload = std::make_shared<const std::string>(encode(change)),
+                               .database = change.id},
+                              [this, done = std::move(done)](ProposalAnswer answer) mutable {
+                                if (answer.refusal != Refusal::none)
+                                  return done(fail(not_leader(services_.node.id())));
+                                const std::lock_guard lock(mutex_);
+                                proposed_.emplace(answer.position, std::move(done));
+                              });
 }
 
 void CatalogChanges::on_applied(const Entry& entry, Result<void> result) {
-  const Result<DatabaseRecord> record = host_.catalog.find(entry.database);
+  const Result<DatabaseRecord> record = services_.catalog.find(entry.database);
   std::unique_lock lock(mutex_);
   if (record && record->info.name.empty()) {
     unnamed_[entry.database];
@@ -55,12 +55,12 @@ void CatalogChanges::discard_abandoned(Term term, std::int64_t now_us,
                                        const std::function<bool(DatabaseId)>& is_busy) {
   // The base is ready before the database is created, and its sender gives up if a chunk is late.
   constexpr std::int64_t kGraceUs = 10'000'000;
-  const std::int64_t patience_us = to_us(host_.node.limits().default_timeout) + kGraceUs;
+  const std::int64_t patience_us = to_us(services_.node.limits().default_timeout) + kGraceUs;
   std::vector<DatabaseId> abandoned;
   {
     const std::lock_guard lock(mutex_);
     for (auto& [id, seen] : unnamed_) {
-      const Index last = host_.catalog.last_of(id);
+      const Index last = services_.catalog.last_of(id);
       if (last != seen.first || is_busy(id)) seen = {last, now_us};
       if (now_us - seen.second <= patience_us) continue;
       abandoned.push_back(id);

@@ -8,7 +8,7 @@
 #include <map>
 #include <mutex>
 
-#include "core/lanes/lane_host.hpp"
+#include "core/lanes/lane_services.hpp"
 
 namespace quorate {
 
@@ -16,7 +16,7 @@ class CatalogChanges {
  public:
   using Done = std::move_only_function<void(Result<DatabaseInfo>)>;
 
-  explicit CatalogChanges(const LaneHost& host);
+  explicit CatalogChanges(const LaneServices& services);
 
   // If the change leaves no database with its id, the result has the entry's index as
   // `created_index`.
@@ -32,7 +32,7 @@ class CatalogChanges {
                          const std::function<bool(DatabaseId)>& is_busy);
 
  private:
-  const LaneHost& host_;
+  const LaneServices& services_;
   // Guards everything below.
   std::mutex mutex_;
   std::map<Position, Done> proposed_;

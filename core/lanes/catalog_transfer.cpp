@@ -4,43 +4,44 @@ namespace quorate {
 
 void CatalogTransfer::maintain(std::int64_t now_us) {
   constexpr std::int64_t kRequestAgainUs = 300'000;
-  if (host_.catalog.is_known() || is_adopting_ || now_us < next_request_us_) return;
-  const ConsensusView view = host_.consensus.view();
+  if (services_.catalog.is_known() || is_adopting_ || now_us < next_request_us_) return;
+  const ConsensusView view = services_.consensus.view();
   if (view.membership == nullptr) return;
   std::vector<NodeId> sources;
   for (const Member& member : view.membership->members) {
-    if (!member.witness && member.id != host_.node.id() && host_.node.reaches(member.id))
+    if (!member.witness && member.id != services_.node.id() && services_.node.reaches(member.id))
       sources.push_back(member.id);
   }
   if (sources.empty()) return;
   next_request_us_ = now_us + kRequestAgainUs;
-  host_.node.send(sources[host_.timers.random() % sources.size()],
-                  CatalogRequest{.at_least = view.base});
+  services_.node.send(sources[services_.timers.random() % sources.size()],
+                      CatalogRequest{.at_least = view.base});
 }
 
 void CatalogTransfer::handle(const NodeId& from, CatalogRequest request) const {
-  if (!host_.catalog.is_known() || host_.catalog.index() < request.at_least) return;
-  host_.pool.post([this, from] {
-    const Catalog copy = host_.catalog.read([](const Catalog& catalog) { return catalog; });
-    if (!host_.node.is_stopped()) host_.node.send(from, CatalogCopy{.catalog = copy.encode()});
+  if (!services_.catalog.is_known() || services_.catalog.index() < request.at_least) return;
+  services_.pool.post([this, from] {
+    const Catalog copy = services_.catalog.read([](const Catalog& catalog) { return catalog; });
+    if (!services_.node.is_stopped())
+      services_.node.send(from, CatalogCopy{.catalog = copy.encode()});
   });
 }
 
 void CatalogTransfer::handle(CatalogCopy copy) {
-  if (host_.catalog.is_known() || is_adopting_.exchange(true)) return;
-  host_.pool.post([this, copy = std::move(copy)] {
+  if (services_.catalog.is_known() || is_adopting_.exchange(true)) return;
+  services_.pool.post([this, copy = std::move(copy)] {
     Result<Catalog> catalog = Catalog::decode(copy.catalog);
-    const bool is_usable = catalog && !host_.node.is_stopped() &&
-                           catalog->position().index >= host_.consensus.view().base;
+    const bool is_usable = catalog && !services_.node.is_stopped() &&
+                           catalog->position().index >= services_.consensus.view().base;
     if (!is_usable || !adopt(std::move(*catalog))) {
       is_adopting_ = false;
       return;
     }
-    host_.listener.on_node_down(
+    services_.listener.on_node_down(
         NodeState::installing,
         {.code = ErrorCode::node_unavailable,
-         .message = "Node " + host_.node.id() + " has fetched the catalog of databases.",
-         .node = host_.node.id()});
+         .message = "Node " + services_.node.id() + " has fetched the catalog of databases.",
+         .node = services_.node.id()});
   });
 }
 
@@ -56,10 +57,10 @@ Result<void> CatalogTransfer::adopt(Catalog catalog) const {
   if (former_) {
     for (const auto& [id, record] : former_->catalog.records()) {
       if (catalog.find(id) != nullptr) continue;
-      if (auto removed = host_.store.remove(id); !removed) return removed;
+      if (auto removed = services_.store.remove(id); !removed) return removed;
     }
   }
-  return host_.checkpoints.replace_file(std::move(catalog), std::move(lacking));
+  return services_.checkpoints.replace_file(std::move(catalog), std::move(lacking));
 }
 
 }  // namespace quorate

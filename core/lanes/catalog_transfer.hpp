@@ -6,15 +6,15 @@
 
 #include <atomic>
 
-#include "core/lanes/lane_host.hpp"
+#include "core/lanes/lane_services.hpp"
 
 namespace quorate {
 
 class CatalogTransfer {
  public:
   // `former` is a catalog of this node that has become too old for its log, if there is one.
-  CatalogTransfer(const LaneHost& host, std::optional<StoredCatalog> former)
-      : host_(host), former_(std::move(former)) {}
+  CatalogTransfer(const LaneServices& services, std::optional<StoredCatalog> former)
+      : services_(services), former_(std::move(former)) {}
 
   // Asks another node, if this one lacks the catalog. Calls must not overlap.
   void maintain(std::int64_t now_us);
@@ -24,7 +24,7 @@ class CatalogTransfer {
  private:
   Result<void> adopt(Catalog catalog) const;
 
-  const LaneHost& host_;
+  const LaneServices& services_;
   const std::optional<StoredCatalog> former_;
   std::int64_t next_request_us_ = 0;
   std::atomic<bool> is_adopting_ = false;

@@ -7,7 +7,7 @@
 #include <atomic>
 #include <mutex>
 
-#include "core/host/cluster_state.hpp"
+#include "core/services/cluster_state.hpp"
 
 namespace quorate {
 

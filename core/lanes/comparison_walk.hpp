@@ -13,15 +13,16 @@ namespace quorate {
 
 class ComparisonWalk {
  public:
-  ComparisonWalk(const LaneHost& host, LaneTable& table)
-      : host_(host),
+  ComparisonWalk(const LaneServices& services, LaneTable& table)
+      : services_(services),
         table_(table),
-        schedule_(host.timers, host.node.cluster_id(), to_us(host.node.timing().compare_every)) {}
+        schedule_(services.timers, services.node.cluster_id(),
+                  to_us(services.node.timing().compare_every)) {}
 
   void maintain(std::int64_t now_us) {
     if (!after_ && schedule_.is_due()) after_ = kMainDatabase;
     if (!after_ || comparing_.sum() != 0) return;
-    after_ = host_.catalog.read([this](const Catalog& catalog) { return next_in(catalog); });
+    after_ = services_.catalog.read([this](const Catalog& catalog) { return next_in(catalog); });
     if (!after_) return schedule_.note_comparison();
     const std::int64_t deadline_us = now_us + kPatienceUs;
     auto compare = [deadline_us, comparing = comparing_.add()](Result<Lane*> lane) mutable {
@@ -43,7 +44,7 @@ class ComparisonWalk {
     return std::nullopt;
   }
 
-  const LaneHost& host_;
+  const LaneServices& services_;
   LaneTable& table_;
   ComparisonSchedule schedule_;
   // The last database of the walk so far; nullopt between walks.

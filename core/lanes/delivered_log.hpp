@@ -8,7 +8,7 @@
 #include <map>
 #include <mutex>
 
-#include "core/host/node_runtime.hpp"
+#include "core/services/node_runtime.hpp"
 
 namespace quorate {
 

@@ -15,9 +15,9 @@ constexpr std::int64_t kFlushAgainUs = 200'000;
 
 }  // namespace
 
-Lane::Lane(const LaneHost& host, LaneOwner& owner, LaneRuntime& runtime, OpenedLane opened,
+Lane::Lane(const LaneServices& services, LaneOwner& owner, LaneRuntime& runtime, OpenedLane opened,
            Position proposed)
-    : host_(host),
+    : services_(services),
       owner_(owner),
       runtime_(runtime),
       role_(runtime.role()),
@@ -27,10 +27,10 @@ Lane::Lane(const LaneHost& host, LaneOwner& owner, LaneRuntime& runtime, OpenedL
       proposed_(proposed),
       cluster_(node_),
       health_(opened.repairs() ? NodeState::repairing : NodeState::running, *this),
-      disks_(node_, cluster_, runtime, host.reserve),
+      disks_(node_, cluster_, runtime, services.reserve),
       space_(disks_, *opened.replica.engine),
-      replica_(replica_host(), std::move(opened.replica), start_),
-      feed_(runtime, host.delivered, health_, *this, replica_, start_.applied.index),
+      replica_(replica_services(), std::move(opened.replica), start_),
+      feed_(runtime, services.delivered, health_, *this, replica_, start_.applied.index),
       reports_(node_, cluster_, health_, replica_),
       size_bytes_(replica_.size_bytes()) {
   cluster_.applied = start_.applied;
@@ -38,10 +38,10 @@ Lane::Lane(const LaneHost& host, LaneOwner& owner, LaneRuntime& runtime, OpenedL
   role_.on_change(parts_);
 }
 
-ReplicaHost Lane::replica_host() {
+ReplicaServices Lane::replica_services() {
   return {.node = node_,
           .cluster = cluster_,
-          .accounts = host_.accounts,
+          .accounts = services_.accounts,
           .health = health_,
           .stall_watch = role_.stall_watch(),
           .consensus = runtime_,
@@ -51,7 +51,7 @@ ReplicaHost Lane::replica_host() {
           .members = *this,
           .write_space = space_,
           .entry_space = disks_,
-          .reserve = host_.reserve};
+          .reserve = services_.reserve};
 }
 
 Lane::~Lane() {
@@ -60,7 +60,7 @@ Lane::~Lane() {
     replica_.put_back_files_on_close();
   std::vector<Submission> untouched = replica_.close_writes();
   replica_.close_reads(database_not_open(node_.id(), "The database was closed. Retry shortly."));
-  if (!untouched.empty()) host_.router.give_back(std::move(untouched));
+  if (!untouched.empty()) services_.router.give_back(std::move(untouched));
 }
 
 void Lane::start(Index given, std::vector<LaneDelivery> backlog) {
@@ -127,8 +127,8 @@ void Lane::wake() {
 }
 
 void Lane::advance_at(Index index) {
-  host_.delivered.when_reached(index, node_.now_us() + to_us(node_.timing().prepare_timeout),
-                               [this, use = runtime_.use()](const Result<void>&) { wake(); });
+  services_.delivered.when_reached(index, node_.now_us() + to_us(node_.timing().prepare_timeout),
+                                   [this, use = runtime_.use()](const Result<void>&) { wake(); });
 }
 
 void Lane::flush_through(Index index) {
@@ -207,8 +207,8 @@ void Lane::advance() {
   if (is_closing_) return;
 
   const std::int64_t busy_until = replica_.busy_until_us().value_or(kNotBusy);
-  if (busy_until_us_.exchange(busy_until) != busy_until && host_.news.holds_writes)
-    host_.listener.wake();
+  if (busy_until_us_.exchange(busy_until) != busy_until && services_.news.holds_writes)
+    services_.listener.wake();
   const Index wanted = flush_through_;
   const bool can_flush = health_.is_running() && cluster_.applied.index >= wanted &&
                          replica_.unfinished_from().value_or(wanted + 1) > wanted;
@@ -224,18 +224,19 @@ void Lane::on_progress(Position applied) {
   cluster_.applied = applied;
   size_bytes_ = replica_.size_bytes();
   role_.on_change(parts_);
-  if (applied.index == own_index()) host_.listener.on_lane_applied(node_.database());
+  if (applied.index == own_index()) services_.listener.on_lane_applied(node_.database());
 }
 
 // A new leader first has to know the mode, members and accounts of the terms before.
 bool Lane::holds_writes() const {
-  return host_.news.holds_writes || host_.delivered.index() < cluster_.leadership.term_start;
+  return services_.news.holds_writes ||
+         services_.delivered.index() < cluster_.leadership.term_start;
 }
 
 void Lane::read_news() {
-  const std::uint64_t number = host_.news.number();
+  const std::uint64_t number = services_.news.number();
   if (std::exchange(news_number_, number) == number || is_closing_) return;
-  ClusterNews::Edition news = host_.news.latest();
+  ClusterNews::Edition news = services_.news.latest();
   const Leadership before = std::exchange(cluster_.leadership, std::move(news.leadership));
   cluster_.leadership_since_us = news.leadership_since_us;
   cluster_.membership = std::move(news.membership);
@@ -263,9 +264,9 @@ void Lane::update_leads() {
 }
 
 void Lane::confirm_start() {
-  if (is_start_confirmed_ || host_.delivered.index() < start_.applied.index) return;
+  if (is_start_confirmed_ || services_.delivered.index() < start_.applied.index) return;
   is_start_confirmed_ = true;
-  if (!health_.is_running() || host_.catalog.allows(node_.database(), start_.applied)) return;
+  if (!health_.is_running() || services_.catalog.allows(node_.database(), start_.applied)) return;
   health_.go_down(
       {.code = ErrorCode::quarantined, .message = "Its copy has changes that are not in the log."});
 }
@@ -278,8 +279,8 @@ bool Lane::flush() {
     return false;
   }
   const std::optional<Index> unfinished = replica_.unfinished_from();
-  host_.checkpoints.note_flushed(node_.database(),
-                                 unfinished ? *unfinished - 1 : cluster_.applied.index);
+  services_.checkpoints.note_flushed(node_.database(),
+                                     unfinished ? *unfinished - 1 : cluster_.applied.index);
   return true;
 }
 
@@ -335,11 +336,11 @@ void Lane::make_room() {
 void Lane::repair(std::int64_t now_us) {
   if (replica_.fetches_snapshot() || (asked_us_ && now_us - *asked_us_ < kAskForCopyUs)) return;
   // A new leader may not know all members and accounts yet.
-  const auto is_informed = [this] { return !host_.is_active || !holds_writes(); };
+  const auto is_informed = [this] { return !services_.is_active || !holds_writes(); };
   const bool was_informed = is_informed();
   read_news();
   if (was_informed && is_informed() &&
-      replica_.use_last_copy(host_.is_active ? host_.accounts.current().get() : nullptr)) {
+      replica_.use_last_copy(services_.is_active ? services_.accounts.current().get() : nullptr)) {
     if (const std::string& why = replica_.refusal_of_last_copy(); !why.empty())
       owner_.on_unusable(node_.database(), why);
     return;
@@ -353,7 +354,7 @@ void Lane::repair(std::int64_t now_us) {
   if (sources.empty() || !at_least) return;
   const NodeId& leader = cluster_.leadership.leader;
   const bool asks_leader =
-      (!asked_us_ || !host_.is_active) && std::ranges::find(sources, leader) != sources.end();
+      (!asked_us_ || !services_.is_active) && std::ranges::find(sources, leader) != sources.end();
   asked_us_ = now_us;
   replica_.fetch_snapshot(asks_leader ? leader : sources[node_.writer().random() % sources.size()],
                           *at_least, false);
@@ -401,7 +402,7 @@ void Lane::on_down(NodeState state, Error why) {
           ? why
           : database_not_open(node_.id(),
                               "Node " + node_.id() + " has closed the database. " + why.message));
-  if (ends_node) return host_.listener.on_node_down(state, std::move(why));
+  if (ends_node) return services_.listener.on_node_down(state, std::move(why));
   node_.post([this] { wind_down(); });
 }
 

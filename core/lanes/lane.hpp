@@ -38,7 +38,7 @@ class Lane final : private HealthListener,
   static constexpr std::int64_t kIdleSweepUs = 2'000'000;
 
   // `proposed`: the last entry that an earlier lane of this database has proposed.
-  Lane(const LaneHost& host, LaneOwner& owner, LaneRuntime& runtime, OpenedLane opened,
+  Lane(const LaneServices& services, LaneOwner& owner, LaneRuntime& runtime, OpenedLane opened,
        Position proposed);
   // Completes all pending requests, like ~DbNode().
   ~Lane() override;
@@ -112,15 +112,15 @@ class Lane final : private HealthListener,
   void on_progress(Position applied) override;
   void on_comparison() override { role_.on_comparison(); }
   void give_back(std::vector<Submission> submissions) override {
-    host_.router.give_back(std::move(submissions));
+    services_.router.give_back(std::move(submissions));
   }
   bool has_arrivals() const override { return arrivals_.sum() != 0; }
   Result<Membership> changed(const ClusterState& cluster, const MemberCall& change) const override {
-    return host_.members.changed(cluster, change);
+    return services_.members.changed(cluster, change);
   }
   bool holds_writes() const override;
 
-  ReplicaHost replica_host();
+  ReplicaServices replica_services();
   void read_news();
   void update_leads();
   void confirm_start();
@@ -135,7 +135,7 @@ class Lane final : private HealthListener,
   void close_if_idle();
   void wind_down();
 
-  const LaneHost& host_;
+  const LaneServices& services_;
   LaneOwner& owner_;
   LaneRuntime& runtime_;
   LaneRole& role_;

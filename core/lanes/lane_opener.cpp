@@ -33,10 +33,11 @@ std::string LaneOpener::reason_to_distrust(EntryRange missing) {
   const Position stored = engine().get_version();
   const Index lowest = missing.empty() ? stored.index : std::min(stored.index, missing.after);
   const Position required = runtime_.role().required_of(opened_);
-  const bool is_older = lowest < required.index && host_.node.keeps(Rule::notice_older_database);
+  const bool is_older =
+      lowest < required.index && services_.node.keeps(Rule::notice_older_database);
   const bool is_foreign =
       (required.term != 0 && stored.index == required.index && stored != required) ||
-      !host_.catalog.allows(id(), stored);
+      !services_.catalog.allows(id(), stored);
   opened_.start.fits_log = !is_older && !is_foreign;
   if (is_foreign) return "Its copy has changes that are not in the log.";
   if (is_older && stored == opened_.record.created) return "This node has no copy of it.";

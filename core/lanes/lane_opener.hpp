@@ -19,8 +19,11 @@ class LaneOpener {
 
   // `opened` has the record, and what is known from earlier lanes. `done` is called in a task of
   // its own, and may destroy this object.
-  LaneOpener(const LaneHost& host, LaneRuntime& runtime, OpenedLane opened, Done done)
-      : host_(host), runtime_(runtime), opened_(std::move(opened)), done_(std::move(done)) {}
+  LaneOpener(const LaneServices& services, LaneRuntime& runtime, OpenedLane opened, Done done)
+      : services_(services),
+        runtime_(runtime),
+        opened_(std::move(opened)),
+        done_(std::move(done)) {}
 
   void run();
 
@@ -33,7 +36,7 @@ class LaneOpener {
   void replay(EntryRange missing);
   void finish(Result<void> result);
 
-  const LaneHost& host_;
+  const LaneServices& services_;
   LaneRuntime& runtime_;
   OpenedLane opened_;
   std::optional<LogReplay> replay_;

@@ -7,9 +7,9 @@
 
 #include <map>
 
-#include "core/host/cluster_state.hpp"
-#include "core/host/node_health.hpp"
 #include "core/replica/replica.hpp"
+#include "core/services/cluster_state.hpp"
+#include "core/services/node_health.hpp"
 
 namespace quorate {
 

@@ -8,29 +8,29 @@ namespace quorate {
 // unless the log still has all that they held.
 Result<void> LaneRole::open_files(OpenedLane& opened) {
   // Read first: a later checkpoint requires more of the files, and never less.
-  opened.start.log_base = host_.checkpoints.index();
+  opened.start.log_base = services_.checkpoints.index();
   opened.replica.may_defer = true;
-  opened.replica.repair |= host_.store.is_marked_unusable(opened.record.info.id);
+  opened.replica.repair |= services_.store.is_marked_unusable(opened.record.info.id);
   Result<void> done = open_own_files(opened);
   if (done || !is_fault_of_files(done.error())) return done;
   opened.replica.snapshots.reset();
   opened.replica.engine.reset();
-  host_.listener.on_lane_down(opened.record.info, NodeState::quarantined, done.error());
-  if (auto moved = host_.store.set_aside(opened.record.info.id); !moved) return moved;
+  services_.listener.on_lane_down(opened.record.info, NodeState::quarantined, done.error());
+  if (auto moved = services_.store.set_aside(opened.record.info.id); !moved) return moved;
   return open_own_files(opened);
 }
 
 Result<void> LaneRole::open_own_files(OpenedLane& opened) const {
-  auto files = host_.store.open(opened.record.info.id);
+  auto files = services_.store.open(opened.record.info.id);
   if (!files) return fail(files);
   ReplicatedEngine& engine = *files->engine;
   opened.replica.engine = std::move(files->engine);
   opened.replica.snapshots = std::move(files->snapshots);
   auto meta = engine.read_meta();
-  const auto members = host_.consensus.view().membership;
+  const auto members = services_.consensus.view().membership;
   if (!meta && is_fault_of_files(meta.error()) && engine.get_version().index != 0 &&
-      is_only_data_node(members ? *members : host_.catalog.cluster()->membership,
-                        host_.node.id())) {
+      is_only_data_node(members ? *members : services_.catalog.cluster()->membership,
+                        services_.node.id())) {
     // The engine may be able to mend its state.
     Result<void> mended = engine.confirm_content();
     if (!mended && !is_fault_of_files(mended.error())) return mended;
@@ -38,7 +38,8 @@ Result<void> LaneRole::open_own_files(OpenedLane& opened) const {
     if (!meta && !mended) return mended;
   }
   if (!meta) return fail(meta);
-  const ClusterMeta first = first_meta(host_.node.cluster_id(), host_.node.id(), opened.record);
+  const ClusterMeta first =
+      first_meta(services_.node.cluster_id(), services_.node.id(), opened.record);
   if (*meta && (*meta)->cluster_id == first.cluster_id) return {};
   const Result<bool> is_new = *meta ? false : engine.is_empty();
   if (!is_new) return fail(is_new);

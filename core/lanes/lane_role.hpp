@@ -8,9 +8,9 @@
 #include <optional>
 #include <string>
 
-#include "core/host/space_keeper.hpp"
-#include "core/lanes/lane_host.hpp"
+#include "core/lanes/lane_services.hpp"
 #include "core/replica/replica.hpp"
+#include "core/services/space_keeper.hpp"
 
 namespace quorate {
 
@@ -40,7 +40,7 @@ class LaneRole {
     std::int64_t sleep_us = 0;
   };
 
-  LaneRole(const LaneHost& host, Pace pace) : host_(host), pace_(pace) {}
+  LaneRole(const LaneServices& services, Pace pace) : services_(services), pace_(pace) {}
   virtual ~LaneRole() = default;
 
   // [any] These three.
@@ -52,7 +52,7 @@ class LaneRole {
   virtual Result<void> open_files(OpenedLane& opened);
   // Where the files must be at least. The term is 0 if it is not known.
   virtual Position required_of(const OpenedLane& opened) const {
-    return host_.checkpoints.required_of(opened.record);
+    return services_.checkpoints.required_of(opened.record);
   }
   // The lowest index of a snapshot that does not lead to the same failure again; nullopt as long
   // as that is not known.
@@ -74,12 +74,12 @@ class LaneRole {
   virtual void on_down(NodeState /*state*/, const Error& /*why*/, bool /*is_repeated*/) {}
 
  protected:
-  const LaneHost& host() const { return host_; }
+  const LaneServices& services() const { return services_; }
 
  private:
   Result<void> open_own_files(OpenedLane& opened) const;
 
-  const LaneHost& host_;
+  const LaneServices& services_;
   const Pace pace_;
   const std::shared_ptr<OutcomeMemory> outcomes_ = std::make_shared<OutcomeMemory>();
   StallWatch stall_watch_;

@@ -2,22 +2,22 @@
 
 namespace quorate {
 
-LaneRuntime::LaneRuntime(const LaneOptions& host, LaneRole& role, DatabaseId id)
-    : consensus_(host.consensus),
+LaneRuntime::LaneRuntime(const LaneOptions& services, LaneRole& role, DatabaseId id)
+    : consensus_(services.consensus),
       role_(role),
       strand_(role.pace().pool, role.pace().timers, id),
-      readers_(*this, host.node.readers()),
-      node_({.id = host.node.id(),
-             .instance = host.node.instance(),
-             .cluster_id = host.node.cluster_id(),
-             .limits = host.node.limits(),
-             .timing = host.node.timing(),
-             .engine_name = host.node.engine_name(),
-             .engine_version = host.node.engine_version(),
+      readers_(*this, services.node.readers()),
+      node_({.id = services.node.id(),
+             .instance = services.node.instance(),
+             .cluster_id = services.node.cluster_id(),
+             .limits = services.node.limits(),
+             .timing = services.node.timing(),
+             .engine_name = services.node.engine_name(),
+             .engine_version = services.node.engine_version(),
              .writer = strand_,
              .readers = readers_,
-             .transport = host.node.options().transport,
-             .broken = host.node.options().broken,
+             .transport = services.node.options().transport,
+             .broken = services.node.options().broken,
              .database = id}) {}
 
 Position LaneRuntime::proposed() const {

@@ -15,7 +15,7 @@ namespace quorate {
 
 class LaneRuntime final : public Consensus {
  public:
-  LaneRuntime(const LaneOptions& host, LaneRole& role, DatabaseId id);
+  LaneRuntime(const LaneOptions& services, LaneRole& role, DatabaseId id);
 
   const NodeRuntime& node() const { return node_; }
   LaneRole& role() const { return role_; }

@@ -17,7 +17,7 @@ void LaneSlot::prepare(ReplicaOptions& replica) {
   replica.repair = is_distrusted;
 }
 
-void LaneSlot::complete(OpenedLane& opened, const LaneHost& host) {
+void LaneSlot::complete(OpenedLane& opened, const LaneServices& services) {
   ReplicaStart& start = opened.start;
   if (!opened.repairs()) {
     is_distrusted = false;
@@ -27,12 +27,13 @@ void LaneSlot::complete(OpenedLane& opened, const LaneHost& host) {
       outcomes_from = std::max(outcomes_from.value_or(0), stored);
   }
   start.outcomes_from = outcomes_from.value_or(0);
-  start.term = std::max(host.opened_in, failed_in);
-  if (host.node.keeps(Rule::keep_outcomes_when_closed)) opened.replica.outcomes = role->outcomes();
+  start.term = std::max(services.opened_in, failed_in);
+  if (services.node.keeps(Rule::keep_outcomes_when_closed))
+    opened.replica.outcomes = role->outcomes();
 }
 
-bool LaneSlot::note_down(NodeState state, const Error& why, const LaneHost& host) {
-  failed_in = host.consensus.view().leadership.term;
+bool LaneSlot::note_down(NodeState state, const Error& why, const LaneServices& services) {
+  failed_in = services.consensus.view().leadership.term;
   if (state == NodeState::installing) {
     must_reopen = true;
     is_distrusted = false;
@@ -43,7 +44,7 @@ bool LaneSlot::note_down(NodeState state, const Error& why, const LaneHost& host
   // add an empty entry.
   const std::pair latest(why.message, lane ? lane->digest().low : 0);
   const bool is_repeated = std::exchange(failure, latest) == latest;
-  const Timing& timing = host.node.timing();
+  const Timing& timing = services.node.timing();
   const Backoff<std::chrono::microseconds> backoff{.first = timing.restart_delay,
                                                    .longest = timing.max_restart_delay};
   delay_us = state == NodeState::quarantined && !is_repeated

@@ -31,9 +31,9 @@ struct LaneSlot {
   void drop_backlog();
   // Tells a lane that is about to be opened what is known from earlier ones.
   void prepare(ReplicaOptions& replica);
-  void complete(OpenedLane& opened, const LaneHost& host);
+  void complete(OpenedLane& opened, const LaneServices& services);
   // Decides how the next lane is opened, and when. Returns whether the failure is repeated.
-  bool note_down(NodeState state, const Error& why, const LaneHost& host);
+  bool note_down(NodeState state, const Error& why, const LaneServices& services);
 
   Phase phase = Phase::closed;
   // Null before the first lane.

@@ -6,7 +6,7 @@
 
 #include <atomic>
 
-#include "core/host/space_keeper.hpp"
+#include "core/services/space_keeper.hpp"
 #include "core/storage/engine_replica.hpp"
 
 namespace quorate {

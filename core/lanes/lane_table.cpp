@@ -22,9 +22,10 @@ Error not_running(const NodeId& node) {
 
 }  // namespace
 
-LaneTable::LaneTable(const LaneHost& host)
-    : host_(host),
-      role_(host, {.pool = host.pool, .timers = host.timers, .sleep_us = Lane::kIdleSweepUs}) {}
+LaneTable::LaneTable(const LaneServices& services)
+    : services_(services),
+      role_(services,
+            {.pool = services.pool, .timers = services.timers, .sleep_us = Lane::kIdleSweepUs}) {}
 
 LaneTable::~LaneTable() = default;
 
@@ -33,22 +34,23 @@ void LaneTable::adopt(LaneRole& role, OpenedLane opened) {
   LaneSlot& slot = slots_[id] = {.phase = Phase::open,
                                  .role = &role,
                                  .never_closes = true,
-                                 .runtime = std::make_shared<LaneRuntime>(host_, role, id),
+                                 .runtime = std::make_shared<LaneRuntime>(services_, role, id),
                                  .given = opened.start.applied.index,
                                  .is_distrusted = opened.replica.repair};
   running_.insert(id);
   if (opened.repairs()) note_lack(id, slot, opened.repair_reason);
-  slot.complete(opened, host_);
+  slot.complete(opened, services_);
   LaneOwner& owner = *this;
-  slot.lane = std::make_unique<Lane>(host_, owner, *slot.runtime, std::move(opened), Position());
+  slot.lane =
+      std::make_unique<Lane>(services_, owner, *slot.runtime, std::move(opened), Position());
 }
 
 // --- using lanes ---
 
 Result<LaneSlot*> LaneTable::slot_of(DatabaseId id) {
   if (const auto found = slots_.find(id); found != slots_.end()) return &found->second;
-  if (!host_.is_active) return fail(not_running(host_.node.id()));
-  const Result<DatabaseRecord> record = host_.catalog.find(id);
+  if (!services_.is_active) return fail(not_running(services_.node.id()));
+  const Result<DatabaseRecord> record = services_.catalog.find(id);
   if (!record) return fail(record);
   LaneSlot& slot = slots_[id];
   slot.given = record->last.index;
@@ -57,7 +59,7 @@ Result<LaneSlot*> LaneTable::slot_of(DatabaseId id) {
 
 std::optional<Error> LaneTable::refusal_of(DatabaseId id, const LaneSlot& slot,
                                            bool is_client) const {
-  const NodeId& node = host_.node.id();
+  const NodeId& node = services_.node.id();
   if (slot.is_dropped) return database_gone();
   if (is_stopped_) return not_running(node);
   if (is_client && slot.is_stalled())
@@ -66,7 +68,7 @@ std::optional<Error> LaneTable::refusal_of(DatabaseId id, const LaneSlot& slot,
   if (lack == nullptr || (!is_client && slot.phase == Phase::open)) return std::nullopt;
   Error error = database_not_open(
       node, "Node " + node + " has no usable copy of this database at the moment. " + lack->why);
-  if (lack->is_unusable || host_.node.now_us() - lack->since_us > kAwaitRepairUs)
+  if (lack->is_unusable || services_.node.now_us() - lack->since_us > kAwaitRepairUs)
     error.reason = ErrorReason::none;
   return error;
 }
@@ -75,7 +77,7 @@ void LaneTable::visit(DatabaseId id, LaneSlot::Visitor visitor) {
   Lock lock(mutex_);
   const Result<LaneSlot*> found = slot_of(id);
   std::optional<Error> refusal = found ? refusal_of(id, **found, visitor.is_client) : found.error();
-  if (!refusal && visitors_ >= host_.node.limits().queue_transactions) {
+  if (!refusal && visitors_ >= services_.node.limits().queue_transactions) {
     refusal = {.code = ErrorCode::overloaded,
                .message = "Too many requests wait for databases to be opened. Retry shortly."};
   }
@@ -108,7 +110,7 @@ void LaneTable::serve_visitors(Lock lock, DatabaseId id) {
       served.emplace_back(std::move(visitor.visit), fail(std::move(*refusal)));
     } else if (is_open) {
       served.emplace_back(std::move(visitor.visit), slot.lane.get());
-    } else if (visitor.deadline_us <= host_.node.now_us()) {
+    } else if (visitor.deadline_us <= services_.node.now_us()) {
       served.emplace_back(
           std::move(visitor.visit),
           fail(ErrorCode::deadline_exceeded, "The deadline passed before the database was open."));
@@ -175,7 +177,7 @@ void LaneTable::drop(DatabaseId id) {
   if (slot.phase == Phase::queued) std::erase(queue_, id);
   if (slot.phase == Phase::closed || slot.phase == Phase::queued) {
     slot.phase = Phase::closing;
-    host_.pool.post([this, id] { finish_closing(id); });
+    services_.pool.post([this, id] { finish_closing(id); });
   }
   serve_visitors(std::move(lock), id);
 }
@@ -192,7 +194,7 @@ void LaneTable::flush(DatabaseId id, Index through) {
 void LaneTable::fetch(DatabaseId id, LackingDatabases::Lack lack) {
   const Lock lock(mutex_);
   if (!slot_of(id)) return;
-  const std::int64_t now = host_.node.now_us();
+  const std::int64_t now = services_.node.now_us();
   lack.since_us = now;
   lacking_.add(id, std::move(lack));
   lacking_.rest(id, now);
@@ -206,7 +208,7 @@ bool LaneTable::lacks(DatabaseId id) const {
 bool LaneTable::serves(DatabaseId id) const {
   const Lock lock(mutex_);
   const auto found = slots_.find(id);
-  return found == slots_.end() ? host_.catalog.is_known() && host_.is_active && !is_stopped_
+  return found == slots_.end() ? services_.catalog.is_known() && services_.is_active && !is_stopped_
                                : found->second.is_dropped || !refusal_of(id, found->second, true);
 }
 
@@ -249,14 +251,14 @@ std::optional<std::uint64_t> LaneTable::bytes_of(DatabaseId id) const {
 
 void LaneTable::touch(LaneSlot& slot) const {
   if (slot.never_closes) return;
-  slot.used_us = host_.node.now_us();
+  slot.used_us = services_.node.now_us();
   if (slot.asked_us && queue_.empty()) ask_to_close(slot, false);
 }
 
 void LaneTable::enqueue(DatabaseId id, LaneSlot& slot) {
   if (slot.phase != Phase::closed || is_stopped_) return;
   if (slot.never_closes) return open(id, slot);
-  if (queue_.empty()) moved_us_ = host_.node.now_us();
+  if (queue_.empty()) moved_us_ = services_.node.now_us();
   slot.phase = Phase::queued;
   queue_.push_back(id);
   admit();
@@ -265,12 +267,12 @@ void LaneTable::enqueue(DatabaseId id, LaneSlot& slot) {
 // A few more places than lanes that stay open let a database open while another one closes.
 void LaneTable::admit() {
   constexpr std::size_t kLanesForSpare = 8;
-  const std::size_t usual = host_.node.limits().open_databases;
+  const std::size_t usual = services_.node.limits().open_databases;
   while (!is_stopped_ && !queue_.empty() &&
          placed_.size() < usual + usual / kLanesForSpare + extra_places_) {
     const DatabaseId id = queue_.front();
     queue_.pop_front();
-    moved_us_ = host_.node.now_us();
+    moved_us_ = services_.node.now_us();
     LaneSlot& slot = slots_.at(id);
     slot.role = &role_;
     open(id, slot);
@@ -282,7 +284,7 @@ void LaneTable::admit() {
 // Asks those to close that have been unused for longest.
 void LaneTable::make_places() {
   std::size_t staying = placed_.size() + queue_.size();
-  const std::size_t usual = host_.node.limits().open_databases;
+  const std::size_t usual = services_.node.limits().open_databases;
   if (staying <= usual || is_stopped_) return;
   std::set<std::pair<std::int64_t, DatabaseId>> by_use;
   for (const DatabaseId id : placed_) {
@@ -299,7 +301,7 @@ void LaneTable::make_places() {
 
 void LaneTable::ask_to_close(LaneSlot& slot, bool must_close) const {
   if (slot.phase != Phase::open) return;
-  slot.asked_us = must_close ? std::optional(host_.node.now_us()) : std::nullopt;
+  slot.asked_us = must_close ? std::optional(services_.node.now_us()) : std::nullopt;
   slot.lane->ask_to_close(must_close);
 }
 
@@ -317,13 +319,13 @@ void LaneTable::close_unused(std::int64_t now_us) {
     const bool may_close = lacking_.find(id) != nullptr
                                ? lacking_.has_due(now_us)
                                : !slot.lane->busy_until_us() && !slot.lane->keeps_moments();
-    if (may_close && now_us - slot.used_us > to_us(host_.node.timing().close_after))
+    if (may_close && now_us - slot.used_us > to_us(services_.node.timing().close_after))
       ask_to_close(slot, true);
   }
 }
 
 void LaneTable::unblock(std::int64_t now_us) {
-  const std::size_t usual = host_.node.limits().open_databases;
+  const std::size_t usual = services_.node.limits().open_databases;
   if (queue_.empty()) extra_places_ = 0;
   if (queue_.empty() || now_us - moved_us_ < kCloseUs) return;
   extra_places_ = std::min(placed_.size() + queue_.size(), kMostPlacesFactor * usual) - usual;
@@ -355,17 +357,17 @@ void LaneTable::maintain(std::int64_t now_us) {
 // --- the life of a lane ---
 
 void LaneTable::open(DatabaseId id, LaneSlot& slot) {
-  Result<DatabaseRecord> record = host_.catalog.find(id);
+  Result<DatabaseRecord> record = services_.catalog.find(id);
   // Otherwise, drop() is about to be called.
   slot.phase = record ? Phase::opening : Phase::closed;
   if (!record) return;
   OpenedLane opened{.record = std::move(*record), .replica = {}};
-  opened.replica.part_bytes = host_.part_bytes;
+  opened.replica.part_bytes = services_.part_bytes;
   slot.prepare(opened.replica);
   running_.insert(id);
-  slot.runtime = std::make_shared<LaneRuntime>(host_, *slot.role, id);
+  slot.runtime = std::make_shared<LaneRuntime>(services_, *slot.role, id);
   slot.opener = std::make_unique<LaneOpener>(
-      host_, *slot.runtime, std::move(opened),
+      services_, *slot.runtime, std::move(opened),
       [this, id](Result<OpenedLane> result) { on_opened(id, std::move(result)); });
   slot.runtime->node().post([opener = slot.opener.get()] { opener->run(); });
 }
@@ -386,7 +388,7 @@ void LaneTable::on_opened(DatabaseId id, Result<OpenedLane> opened) {
   const bool is_news =
       opened->repairs() && (lack == nullptr || lack->is_suspected) && !slot.is_dropped;
   opened->repairs() ? note_lack(id, slot, opened->repair_reason) : lacking_.remove(id);
-  slot.complete(*opened, host_);
+  slot.complete(*opened, services_);
   LaneRuntime& runtime = *slot.runtime;
   const Position proposed = slot.proposed;
   const bool may_be_deleted = !slot.never_closes && !opened->start.fits_log;
@@ -397,11 +399,11 @@ void LaneTable::on_opened(DatabaseId id, Result<OpenedLane> opened) {
     if (may_be_deleted) {
       missing_.add(id, std::move(why));
     } else {
-      host_.listener.on_lane_down(opened->record.info, NodeState::quarantined, why);
+      services_.listener.on_lane_down(opened->record.info, NodeState::quarantined, why);
     }
   }
   LaneOwner& owner = *this;
-  attach(id, std::make_unique<Lane>(host_, owner, runtime, std::move(*opened), proposed));
+  attach(id, std::make_unique<Lane>(services_, owner, runtime, std::move(*opened), proposed));
 }
 
 void LaneTable::attach(DatabaseId id, std::unique_ptr<Lane> lane) {
@@ -412,11 +414,12 @@ void LaneTable::attach(DatabaseId id, std::unique_ptr<Lane> lane) {
   slot.lane = std::move(lane);
   if (is_stopped_) return;
   slot.phase = Phase::open;
-  slot.used_us = host_.node.now_us();
+  slot.used_us = services_.node.now_us();
   // From here on, the node passes each change of these on to the lane.
-  opened.set_mode(host_.cluster.mode);
-  if (const auto record = host_.catalog.find(id)) opened.set_limit(max_file_bytes(record->info));
-  if (const Index awaited = host_.checkpoints.awaited_of(id)) opened.flush_through(awaited);
+  opened.set_mode(services_.cluster.mode);
+  if (const auto record = services_.catalog.find(id))
+    opened.set_limit(max_file_bytes(record->info));
+  if (const Index awaited = services_.checkpoints.awaited_of(id)) opened.flush_through(awaited);
   if (slot.is_dropped) opened.drop();
   const Index given = slot.given;
   if (!slot.backlog.empty()) slot.given = slot.backlog.back().entry.index;
@@ -424,14 +427,16 @@ void LaneTable::attach(DatabaseId id, std::unique_ptr<Lane> lane) {
   lock.unlock();
   opened.start(given, std::move(backlog));
   lock.lock();
-  while (const auto next = lacking_.take_due(host_.node.now_us())) enqueue(*next, slots_.at(*next));
+  while (const auto next = lacking_.take_due(services_.node.now_us()))
+    enqueue(*next, slots_.at(*next));
   make_places();
   serve_visitors(std::move(lock), id);
 }
 
 void LaneTable::note_lack(DatabaseId id, LaneSlot& slot, std::string why) {
   slot.drop_backlog();
-  if (!slot.is_dropped) lacking_.add(id, {.why = std::move(why), .since_us = host_.node.now_us()});
+  if (!slot.is_dropped)
+    lacking_.add(id, {.why = std::move(why), .since_us = services_.node.now_us()});
 }
 
 bool LaneTable::retire(DatabaseId id, const std::function<bool()>& is_idle) {
@@ -452,16 +457,16 @@ void LaneTable::on_down(DatabaseId id, NodeState state, const Error& why) {
   LaneSlot& slot = slots_.at(id);
   slot.phase = Phase::closing;
   if (slot.is_dropped) return;
-  const bool is_repeated = slot.note_down(state, why, host_);
+  const bool is_repeated = slot.note_down(state, why, services_);
   LaneRole& role = *slot.role;
   if (state != NodeState::installing) note_lack(id, slot, why.message);
   const LackingDatabases::Lack* const lack = lacking_.find(id);
   const bool is_routine = state == NodeState::installing && lack != nullptr && lack->is_new;
   serve_visitors(std::move(lock), id);
-  if (state == NodeState::installing) host_.store.mark_unusable(id, false);
+  if (state == NodeState::installing) services_.store.mark_unusable(id, false);
   role.on_down(state, why, is_repeated);
-  if (const auto record = host_.catalog.find(id); record && !is_routine)
-    host_.listener.on_lane_down(record->info, state, why);
+  if (const auto record = services_.catalog.find(id); record && !is_routine)
+    services_.listener.on_lane_down(record->info, state, why);
 }
 
 void LaneTable::on_unusable(DatabaseId id, const std::string& why) {
@@ -470,10 +475,10 @@ void LaneTable::on_unusable(DatabaseId id, const std::string& why) {
   if (lack == nullptr || lack->is_unusable) return;
   lacking_.add(id, {.why = why, .is_unusable = true});
   lock.unlock();
-  host_.store.mark_unusable(id, true);
-  if (const auto record = host_.catalog.find(id)) {
-    host_.listener.on_lane_down(record->info, NodeState::quarantined,
-                                {.code = ErrorCode::quarantined, .message = why});
+  services_.store.mark_unusable(id, true);
+  if (const auto record = services_.catalog.find(id)) {
+    services_.listener.on_lane_down(record->info, NodeState::quarantined,
+                                    {.code = ErrorCode::quarantined, .message = why});
   }
 }
 
@@ -502,16 +507,16 @@ void LaneTable::finish_closing(DatabaseId id) {
     admit();
     lock.unlock();
     // What cannot be removed now is removed when the node starts again.
-    [[maybe_unused]] const Result<void> removed = host_.store.remove(id);
+    [[maybe_unused]] const Result<void> removed = services_.store.remove(id);
     lock.lock();
     slots_.erase(id);
     return;
   }
   slot.phase = Phase::closed;
   if (lacking_.find(id) != nullptr && !slot.must_reopen) {
-    lacking_.rest(id, host_.node.now_us() + slot.delay_us);
+    lacking_.rest(id, services_.node.now_us() + slot.delay_us);
   } else if (slot.must_reopen || !slot.backlog.empty() || !slot.visitors.empty() ||
-             host_.checkpoints.awaited_of(id) != 0) {
+             services_.checkpoints.awaited_of(id) != 0) {
     enqueue(id, slot);
   }
   admit();

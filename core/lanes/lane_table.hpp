@@ -34,7 +34,7 @@ struct LaneShortfall {
 
 class LaneTable final : private LaneOwner {
  public:
-  explicit LaneTable(const LaneHost& host);
+  explicit LaneTable(const LaneServices& services);
   // The executors must have been stopped.
   ~LaneTable() override;
 
@@ -108,9 +108,9 @@ class LaneTable final : private LaneOwner {
   // have to wait longer stay.
   void serve_visitors(Lock lock, DatabaseId id);
 
-  const LaneHost& host_;
+  const LaneServices& services_;
   LaneRole role_;
-  MissingCopies missing_{host_};
+  MissingCopies missing_{services_};
   // Guards everything below. Locks of the host's members may be taken under it.
   mutable std::mutex mutex_;
   std::map<DatabaseId, LaneSlot> slots_;

@@ -32,12 +32,12 @@ Lanes::Lanes(const LaneOptions& options, LanesStart start, OpenedLane main)
       catalog_(options.node, options.accounts, catalog_in(start), start.catalog.has_value()),
       checkpoints_(options.node, options.store, options.pool, catalog_),
       delivered_(options.node, start.delivered),
-      host_{options, catalog_, checkpoints_, delivered_, news_, start.term, start.is_active},
-      anchor_(host_),
-      table_(host_),
-      changes_(host_),
-      transfer_(host_, std::move(start.former)),
-      comparisons_(host_, table_) {
+      services_{options, catalog_, checkpoints_, delivered_, news_, start.term, start.is_active},
+      anchor_(services_),
+      table_(services_),
+      changes_(services_),
+      transfer_(services_, std::move(start.former)),
+      comparisons_(services_, table_) {
   catalog_.set_last_of_main(start.main);
   main.record = catalog_.find(kMainDatabase).value();
   table_.adopt(anchor_, std::move(main));
@@ -50,9 +50,9 @@ void Lanes::fetch_lacking(const StoredCatalog& stored) {
   for (const auto& [id, record] : stored.catalog.records()) {
     if (stored.lacking.contains(id)) {
       table_.fetch(id, {.why = "It has not been fetched yet.", .is_new = true});
-    } else if (record.last != record.created && host_.store.bytes(id) == 0) {
+    } else if (record.last != record.created && services_.store.bytes(id) == 0) {
       table_.fetch(id, {.why = "Its file is missing.", .is_suspected = true});
-    } else if (host_.store.is_marked_unusable(id)) {
+    } else if (services_.store.is_marked_unusable(id)) {
       table_.fetch(id, {.why = "Its copy is not trusted."});
     }
   }
@@ -62,7 +62,7 @@ void Lanes::fetch_lacking(const StoredCatalog& stored) {
 
 void Lanes::start() {
   for (const OpenLane& lane : table_.all_open()) lane->wake();
-  if (host_.is_active) host_.pool.post([this] { remove_dropped_files(); });
+  if (services_.is_active) services_.pool.post([this] { remove_dropped_files(); });
 }
 
 void Lanes::stop() {
@@ -73,12 +73,12 @@ void Lanes::stop() {
 
 // The node may have stopped before it had removed them, or have missed the entries.
 void Lanes::remove_dropped_files() const {
-  const auto files = host_.store.list();
+  const auto files = services_.store.list();
   if (!files) return;
   for (const DatabaseId id : *files) {
     // A drop since the start is left to the LaneTable, because its lane may still be open.
     if (is_stopped_ || !checkpoints_.knows_drop_of(id) || table_.knows(id)) continue;
-    [[maybe_unused]] const Result<void> removed = host_.store.remove(id);
+    [[maybe_unused]] const Result<void> removed = services_.store.remove(id);
   }
 }
 
@@ -86,11 +86,11 @@ DatabasePage Lanes::page(const DatabaseFilter& filter) const {
   DatabasePage page = catalog_.read([&](const Catalog& catalog) { return catalog.page(filter); });
   for (DatabaseInfo& database : page.databases) {
     const std::optional<std::uint64_t> bytes = table_.bytes_of(database.id);
-    database.bytes = bytes ? *bytes : host_.store.bytes(database.id);
-    database.disk_bytes = host_.store.disk_bytes(database.id);
+    database.bytes = bytes ? *bytes : services_.store.bytes(database.id);
+    database.disk_bytes = services_.store.disk_bytes(database.id);
   }
   page.main_bytes = table_.bytes_of(kMainDatabase).value_or(0);
-  page.main_disk_bytes = host_.store.disk_bytes(kMainDatabase);
+  page.main_disk_bytes = services_.store.disk_bytes(kMainDatabase);
   return page;
 }
 
@@ -105,7 +105,7 @@ void Lanes::take(const std::vector<Entry>& entries, const std::map<NodeId, Index
     if (!before) continue;
     // Delivery stops at a limit, which a database that is slow must not reach for all the others.
     const bool keeps_payload =
-        waiting_bytes_.sum() < std::min(kMostWaitingBytes, host_.node.limits().flush_bytes);
+        waiting_bytes_.sum() < std::min(kMostWaitingBytes, services_.node.limits().flush_bytes);
     LaneDelivery delivery{
         .entry = entry,
         .matches = matches,
@@ -122,10 +122,10 @@ void Lanes::take(const std::vector<Entry>& entries, const std::map<NodeId, Index
 std::optional<Index> Lanes::take_of_main(const Entry& entry) {
   const Result<bool> is_news = catalog_.follow(entry);
   if (!is_news) {
-    host_.listener.on_node_down(NodeState::failed, is_news.error());
+    services_.listener.on_node_down(NodeState::failed, is_news.error());
     return std::nullopt;
   }
-  if (*is_news) host_.listener.on_cluster_change();
+  if (*is_news) services_.listener.on_cluster_change();
   if (catalog_.is_known() && entry.index > catalog_.index()) {
     checkpoints_.note(entry, false, 0);
     [[maybe_unused]] const Result<void> moved = catalog_.apply(entry);
@@ -140,7 +140,7 @@ std::optional<Index> Lanes::take_of_other(const Entry& entry) {
   if (!catalog_.is_known() || entry.index <= catalog_.index()) return std::nullopt;
   const Index before = entry.kind == EntryKind::catalog ? 0 : catalog_.last_of(entry.database);
   // An entry that follows the deletion of its database has no effect.
-  checkpoints_.note(entry, before != 0, host_.node.now_us());
+  checkpoints_.note(entry, before != 0, services_.node.now_us());
   if (entry.kind == EntryKind::catalog) {
     change_catalog(entry);
   } else {
@@ -152,7 +152,7 @@ std::optional<Index> Lanes::take_of_other(const Entry& entry) {
 void Lanes::change_catalog(const Entry& entry) {
   const DatabaseId id = entry.database;
   if (const auto change = decode_catalog_change(*entry.payload); !change)
-    return host_.listener.on_node_down(NodeState::failed, change.error());
+    return services_.listener.on_node_down(NodeState::failed, change.error());
   const bool has_existed = catalog_.last_of(id) != 0;
   Result<void> result = catalog_.apply(entry);
   if (const auto record = catalog_.find(id)) {
@@ -172,8 +172,8 @@ Index Lanes::durable() const {
 
 // While a database is lacking, the log may be the only place that has its latest changes.
 void Lanes::checkpoint_if_due() {
-  const std::int64_t now = host_.node.now_us();
-  if (!host_.is_active || !checkpoints_.is_due(now) || lacks_since_us()) return;
+  const std::int64_t now = services_.node.now_us();
+  if (!services_.is_active || !checkpoints_.is_due(now) || lacks_since_us()) return;
   for (const auto& [id, through] : checkpoints_.begin()) table_.flush(id, through);
 }
 
@@ -181,12 +181,12 @@ void Lanes::maintain(std::int64_t now_us, bool is_disk_full) {
   if (is_stopped_) return;
   delivered_.expire(now_us, is_disk_full);
   table_.maintain(now_us);
-  if (!host_.is_active) return;
+  if (!services_.is_active) return;
   anchor_.pass_others();
   transfer_.maintain(now_us);
   checkpoint_if_due();
-  if (!host_.cluster.leads) return;
-  changes_.discard_abandoned(host_.cluster.leadership.term, now_us, [this](DatabaseId id) {
+  if (!services_.cluster.leads) return;
+  changes_.discard_abandoned(services_.cluster.leadership.term, now_us, [this](DatabaseId id) {
     const auto lane = table_.find(id, false);
     return lane && ((*lane)->busy_until_us() ||
                     (!table_.lacks(id) && (*lane)->applied_index() < catalog_.last_of(id)));
@@ -197,7 +197,7 @@ void Lanes::maintain(std::int64_t now_us, bool is_disk_full) {
 // --- the cluster ---
 
 void Lanes::on_leadership(Leadership leadership, Index leader_commit) {
-  news_.set_leadership(std::move(leadership), leader_commit, host_.node.now_us());
+  news_.set_leadership(std::move(leadership), leader_commit, services_.node.now_us());
   changes_.on_leadership_change();
   for (const OpenLane& lane : table_.all_open()) lane->wake();
 }
@@ -216,7 +216,7 @@ void Lanes::receive(Message message) {
   if (is_stopped_) return;
   if (const auto* request = std::get_if<CatalogRequest>(&message.body)) {
     // Otherwise the state may be that of a `main` that is not trusted.
-    if (host_.is_active) transfer_.handle(message.from, *request);
+    if (services_.is_active) transfer_.handle(message.from, *request);
   } else if (auto* copy = std::get_if<CatalogCopy>(&message.body)) {
     transfer_.handle(std::move(*copy));
   } else if (const auto* prepare = std::get_if<PrepareRequest>(&message.body);
@@ -225,7 +225,7 @@ void Lanes::receive(Message message) {
     // The entry that creates the database may be just behind.
     const Index base = prepare->base;
     delivered_.when_reached(
-        base, host_.node.now_us() + to_us(host_.node.timing().prepare_timeout),
+        base, services_.node.now_us() + to_us(services_.node.timing().prepare_timeout),
         [this, message = std::move(message)](const Result<void>& reached) mutable {
           if (reached) pass_to_lane(std::move(message));
         });
@@ -241,7 +241,8 @@ void Lanes::pass_to_lane(Message message) {
       (*lane)->receive(std::move(message.from), std::move(message.body));
     return;
   }
-  const std::int64_t deadline_us = host_.node.now_us() + to_us(host_.node.timing().prepare_timeout);
+  const std::int64_t deadline_us =
+      services_.node.now_us() + to_us(services_.node.timing().prepare_timeout);
   table_.visit(id, {.deadline_us = deadline_us,
                     .visit = [this, message = std::move(message)](Result<Lane*> lane) mutable {
                       if (!lane) return refuse(message, lane.error());
@@ -252,10 +253,10 @@ void Lanes::pass_to_lane(Message message) {
 // The sender would wait for a response otherwise.
 void Lanes::refuse(const Message& message, const Error& why) const {
   if (is_stopped_) return;
-  Message reply{.from = host_.node.id(),
+  Message reply{.from = services_.node.id(),
                 .to = message.from,
                 .body = {},
-                .instance = host_.node.instance(),
+                .instance = services_.node.instance(),
                 .database = message.database};
   if (const auto* request = std::get_if<SnapshotRequest>(&message.body)) {
     reply.body = SnapshotChunk{.token = request->token, .refusal = why};
@@ -269,7 +270,7 @@ void Lanes::refuse(const Message& message, const Error& why) const {
   } else {
     return;
   }
-  host_.node.options().transport.send(std::move(reply));
+  services_.node.options().transport.send(std::move(reply));
 }
 
 // --- writes ---
@@ -281,15 +282,15 @@ Error unserved_write(const Submission& submission, Error why) {
 
 void Lanes::submit(Submission&& submission) {
   const DatabaseId id = submission.database;
-  if (host_.node.now_us() < submission.deadline_us) {
+  if (services_.node.now_us() < submission.deadline_us) {
     if (const auto lane = table_.find(id, true)) return (*lane)->submit(std::move(submission));
   }
   const std::int64_t deadline_us = submission.deadline_us;
   auto pass_on = [this, submission = std::move(submission)](Result<Lane*> lane) mutable {
-    const bool is_late = host_.node.now_us() >= submission.deadline_us;
+    const bool is_late = services_.node.now_us() >= submission.deadline_us;
     if (lane && !is_late) return (*lane)->submit(std::move(submission));
     if (!lane && !is_late && lane.error().reason == ErrorReason::database_not_open)
-      return return_to_sender(host_.router, std::move(submission));
+      return return_to_sender(services_.router, std::move(submission));
     const Error late{.code = ErrorCode::deadline_exceeded,
                      .message = "The deadline passed before the transaction started."};
     submission.done(fail(unserved_write(submission, lane ? late : lane.error())));
@@ -300,18 +301,18 @@ void Lanes::submit(Submission&& submission) {
 // --- health ---
 
 void Lanes::check_catalog_file() {
-  if (host_.is_active && catalog_.is_known())
-    host_.pool.post([this] { checkpoints_.check_file(); });
+  if (services_.is_active && catalog_.is_known())
+    services_.pool.post([this] { checkpoints_.check_file(); });
 }
 
 Result<void> Lanes::put_back_catalog_file() {
-  if (!host_.is_active || !catalog_.is_known()) return {};
+  if (!services_.is_active || !catalog_.is_known()) return {};
   return checkpoints_.put_back_file();
 }
 
 void Lanes::check_database_files() {
-  if (!host_.is_active) return;
-  host_.pool.post([this] {
+  if (!services_.is_active) return;
+  services_.pool.post([this] {
     const auto used = catalog_.read([](const Catalog& catalog) {
       std::vector<DatabaseId> ids;
       for (const auto& [id, record] : catalog.records()) {
@@ -320,9 +321,9 @@ void Lanes::check_database_files() {
       return ids;
     });
     const std::int64_t deadline_us =
-        host_.node.now_us() + to_us(host_.node.limits().default_timeout);
+        services_.node.now_us() + to_us(services_.node.limits().default_timeout);
     for (const DatabaseId id : used) {
-      if (is_stopped_ || host_.store.bytes(id) != 0 || table_.lacks(id)) continue;
+      if (is_stopped_ || services_.store.bytes(id) != 0 || table_.lacks(id)) continue;
       table_.visit(id, {.deadline_us = deadline_us, .visit = [](const Result<Lane*>&) {}});
     }
   });
@@ -335,7 +336,7 @@ std::optional<std::int64_t> Lanes::lacks_since_us() const {
 }
 
 std::string Lanes::detail(const Membership& membership) const {
-  const NodeId& node = host_.node.id();
+  const NodeId& node = services_.node.id();
   if (!catalog_.is_known() && membership.find(node) != nullptr &&
       is_only_data_node(membership, node)) {
     return "It lacks the catalog of databases, and no other node has one. If you have the file "

@@ -73,7 +73,7 @@ class Lanes {
   // Has the databases opened whose file is missing, so that they are repaired or reported.
   void check_database_files();
 
-  bool is_delivering() const { return host_.is_active && !is_stopped_; }
+  bool is_delivering() const { return services_.is_active && !is_stopped_; }
   // Whether it lacks the catalog, or databases that came with it.
   bool is_fetching() const { return !catalog_.is_known() || table_.shortfall().new_ones != 0; }
   // Since when it lacks the catalog or some database; nullopt if it has all.
@@ -102,7 +102,7 @@ class Lanes {
   CatalogCheckpoints checkpoints_;
   DeliveredLog delivered_;
   ClusterNews news_;
-  const LaneHost host_;
+  const LaneServices services_;
   LogAnchor anchor_;
   LaneTable table_;
   CatalogChanges changes_;

@@ -10,8 +10,9 @@ constexpr std::int64_t kAnchorSleepUs = 25'000;
 
 }  // namespace
 
-LogAnchor::LogAnchor(const LaneHost& host)
-    : LaneRole(host, {.pool = host.writer, .timers = host.writer, .sleep_us = kAnchorSleepUs}) {}
+LogAnchor::LogAnchor(const LaneServices& services)
+    : LaneRole(services,
+               {.pool = services.writer, .timers = services.writer, .sleep_us = kAnchorSleepUs}) {}
 
 LogAnchor::Status LogAnchor::status() const {
   const std::lock_guard lock(mutex_);
@@ -20,53 +21,54 @@ LogAnchor::Status LogAnchor::status() const {
 
 // The catalog has an entry before the log counts as delivered up to it, so this order misses none.
 void LogAnchor::pass_others() {
-  const Position delivered = host().delivered.position();
-  const Index last = host().catalog.last_of(kMainDatabase);
+  const Position delivered = services().delivered.position();
+  const Index last = services().catalog.last_of(kMainDatabase);
   const std::lock_guard lock(mutex_);
   if (status_.state == NodeState::running && !status_.awaits_space && status_.applied.index >= last)
     status_.applied = std::max(status_.applied, delivered);
 }
 
 void LogAnchor::move_on() {
-  needs_entry_from_ = host().delivered.index();
+  needs_entry_from_ = services().delivered.index();
   needs_flush_ = true;
 }
 
 Result<void> LogAnchor::open_files(OpenedLane& opened) {
-  opened.start.log_base = host().consensus.view().base;
-  opened.replica.writer_cpu_us = host().writer_cpu_us;
+  opened.start.log_base = services().consensus.view().base;
+  opened.replica.writer_cpu_us = services().writer_cpu_us;
   {
     const std::lock_guard lock(mutex_);
     status_ = {.state = status_.state, .detail = status_.detail, .durable = opened.start.log_base};
   }
-  return host().main_files.open(opened.replica);
+  return services().main_files.open(opened.replica);
 }
 
 void LogAnchor::on_opened(const OpenedLane& opened) {
-  if (opened.replica.repair || !opened.repairs()) host().main_files.distrust(opened.repair_reason);
+  if (opened.replica.repair || !opened.repairs())
+    services().main_files.distrust(opened.repair_reason);
   // Subscribers and backups learn of a new content with the next entry.
   needs_entry_from_ = std::max(opened.start.applied, opened.record.last).index + 1;
 }
 
 // A node that delivers nothing does not know the last entry, but the leader has committed it.
 std::optional<Index> LogAnchor::repair_from(const DatabaseRecord& record) {
-  const ConsensusView view = host().consensus.view();
-  if (!host().is_active && heard_commit_ == 0) heard_commit_ = view.leader_commit;
-  if (view.leadership.leader.empty() || (!host().is_active && heard_commit_ == 0))
+  const ConsensusView view = services().consensus.view();
+  if (!services().is_active && heard_commit_ == 0) heard_commit_ = view.leader_commit;
+  if (view.leadership.leader.empty() || (!services().is_active && heard_commit_ == 0))
     return std::nullopt;
-  return std::max({view.base, heard_commit_, host().catalog.last_of(record.info.id)});
+  return std::max({view.base, heard_commit_, services().catalog.last_of(record.info.id)});
 }
 
 void LogAnchor::report(const NodeRuntime& /*node*/, const LaneParts& lane) {
   on_change(lane);
-  host().listener.report_progress();
+  services().listener.report_progress();
 }
 
 void LogAnchor::on_change(const LaneParts& lane) {
   if (!lane.health.is_up()) return;
   const Replica& replica = lane.replica;
   const std::lock_guard lock(mutex_);
-  if (replica.durable() > status_.durable && status_.applied.index != 0) host().listener.wake();
+  if (replica.durable() > status_.durable && status_.applied.index != 0) services().listener.wake();
   status_ = {.applied = std::max(status_.applied, lane.cluster.applied),
              .digest = replica.digest(),
              .state = lane.health.state(),
@@ -92,7 +94,7 @@ void LogAnchor::on_applied(const LaneParts& lane) {
   // A write in the queue would cut short the one that is running, whose entry serves as well.
   // A silent holder of the write lock loses it, as to any other write.
   if (lane.cluster.leads && replica.own_index() < needs_entry_from_ && replica.has_no_writes() &&
-      host().node.now_us() >= replica.busy_until_us().value_or(0)) {
+      services().node.now_us() >= replica.busy_until_us().value_or(0)) {
     needs_entry_from_ = 0;
     replica.submit_noop();
   }
@@ -107,8 +109,9 @@ void LogAnchor::on_applied(const LaneParts& lane) {
 // A disk that fails is the log's too. A snapshot from beyond the log replaces it, and a node that
 // delivers nothing takes the cluster's state from its new copy.
 bool LogAnchor::needs_node_reopened(const LaneParts& lane) const {
-  return lane.health.state() == NodeState::failed || !host().is_active || !host().main_files.open ||
-         lane.replica.received_index() > host().consensus.view().commit;
+  return lane.health.state() == NodeState::failed || !services().is_active ||
+         !services().main_files.open ||
+         lane.replica.received_index() > services().consensus.view().commit;
 }
 
 void LogAnchor::on_down(NodeState state, const Error& why, bool is_repeated) {
@@ -123,8 +126,8 @@ void LogAnchor::on_down(NodeState state, const Error& why, bool is_repeated) {
           "`quorate recover --without-log` continues without it and those after it.";
     }
   }
-  if (state != NodeState::failed) host().main_files.distrust(is_damaged ? why.message : "");
-  host().listener.report_progress();
+  if (state != NodeState::failed) services().main_files.distrust(is_damaged ? why.message : "");
+  services().listener.report_progress();
 }
 
 }  // namespace quorate

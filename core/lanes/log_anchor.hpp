@@ -28,7 +28,7 @@ class LogAnchor final : public LaneRole {
     bool awaits_space = false;
   };
 
-  explicit LogAnchor(const LaneHost& host);
+  explicit LogAnchor(const LaneServices& services);
 
   Status status() const;
   // Counts the delivered entries of other databases as applied, even while the lane is busy.
@@ -49,7 +49,7 @@ class LogAnchor final : public LaneRole {
   void on_opened(const OpenedLane& opened) override;
   void on_change(const LaneParts& lane) override;
   void on_applied(const LaneParts& lane) override;
-  void on_comparison() override { host().listener.check_log(); }
+  void on_comparison() override { services().listener.check_log(); }
   bool needs_node_reopened(const LaneParts& lane) const override;
   void on_down(NodeState state, const Error& why, bool is_repeated) override;
 

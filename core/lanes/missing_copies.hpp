@@ -8,13 +8,13 @@
 #include <map>
 #include <mutex>
 
-#include "core/lanes/lane_host.hpp"
+#include "core/lanes/lane_services.hpp"
 
 namespace quorate {
 
 class MissingCopies {
  public:
-  explicit MissingCopies(const LaneHost& host) : host_(host) {}
+  explicit MissingCopies(const LaneServices& services) : services_(services) {}
 
   void add(DatabaseId id, Error why);
   // Tells the listener of those that still exist once the log is delivered as far as it went when
@@ -27,7 +27,7 @@ class MissingCopies {
     Error why;
   };
 
-  const LaneHost& host_;
+  const LaneServices& services_;
   std::mutex mutex_;
   // Guarded by mutex_.
   std::map<DatabaseId, Missing> unreported_;

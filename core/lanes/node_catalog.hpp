@@ -8,8 +8,8 @@
 #include <mutex>
 
 #include "core/catalog/catalog.hpp"
-#include "core/host/node_accounts.hpp"
-#include "core/host/node_runtime.hpp"
+#include "core/services/node_accounts.hpp"
+#include "core/services/node_runtime.hpp"
 
 namespace quorate {
 

@@ -4,7 +4,7 @@
 #include <functional>
 #include <utility>
 
-#include "core/host/submission.hpp"
+#include "core/services/submission.hpp"
 #include "core/wire/transport.hpp"
 
 namespace quorate {

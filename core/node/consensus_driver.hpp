@@ -14,9 +14,9 @@
 #include <unordered_map>
 
 #include "core/consensus/raft.hpp"
-#include "core/host/consensus.hpp"
 #include "core/node/log_room.hpp"
 #include "core/runtime/executor.hpp"
+#include "core/services/consensus.hpp"
 #include "core/wire/transport.hpp"
 
 namespace quorate {

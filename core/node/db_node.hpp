@@ -9,7 +9,6 @@
 #include <map>
 #include <mutex>
 
-#include "core/host/space_keeper.hpp"
 #include "core/lanes/lanes.hpp"
 #include "core/node/call_handler.hpp"
 #include "core/node/link_watch.hpp"
@@ -17,6 +16,7 @@
 #include "core/node/log_scrubber.hpp"
 #include "core/node/node_options.hpp"
 #include "core/node/node_reads.hpp"
+#include "core/services/space_keeper.hpp"
 #include "core/telemetry/core_counts.hpp"
 
 namespace quorate {

@@ -7,9 +7,9 @@
 #include <functional>
 #include <optional>
 
-#include "core/host/cluster_state.hpp"
-#include "core/host/node_runtime.hpp"
 #include "core/node/consensus_driver.hpp"
+#include "core/services/cluster_state.hpp"
+#include "core/services/node_runtime.hpp"
 
 namespace quorate {
 

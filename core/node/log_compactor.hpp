@@ -7,11 +7,11 @@
 #include <map>
 #include <optional>
 
-#include "core/host/cluster_state.hpp"
-#include "core/host/node_runtime.hpp"
 #include "core/lanes/lanes.hpp"
 #include "core/node/consensus_driver.hpp"
 #include "core/node/node.hpp"
+#include "core/services/cluster_state.hpp"
+#include "core/services/node_runtime.hpp"
 
 namespace quorate {
 

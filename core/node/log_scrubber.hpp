@@ -6,12 +6,12 @@
 #pragma once
 
 #include "core/consensus/log_store.hpp"
-#include "core/host/cluster_state.hpp"
-#include "core/host/node_health.hpp"
-#include "core/host/node_runtime.hpp"
 #include "core/node/consensus_driver.hpp"
 #include "core/node/log_compactor.hpp"
 #include "core/runtime/executor.hpp"
+#include "core/services/cluster_state.hpp"
+#include "core/services/node_health.hpp"
+#include "core/services/node_runtime.hpp"
 
 namespace quorate {
 

@@ -9,15 +9,15 @@
 #include <functional>
 #include <optional>
 
-#include "core/host/cluster_state.hpp"
-#include "core/host/member_changes.hpp"
-#include "core/host/node_health.hpp"
-#include "core/host/node_runtime.hpp"
-#include "core/host/write_router.hpp"
 #include "core/node/consensus_driver.hpp"
 #include "core/node/follower_progress.hpp"
 #include "core/node/leadership_transfer.hpp"
 #include "core/node/removal_check.hpp"
+#include "core/services/cluster_state.hpp"
+#include "core/services/member_changes.hpp"
+#include "core/services/node_health.hpp"
+#include "core/services/node_runtime.hpp"
+#include "core/services/write_router.hpp"
 
 namespace quorate {
 

@@ -10,9 +10,9 @@
 
 #include "core/cluster/cluster_config.hpp"
 #include "core/cluster/database_info.hpp"
-#include "core/host/shared_space.hpp"
-#include "core/host/submission.hpp"
 #include "core/node/consensus_driver.hpp"
+#include "core/services/shared_space.hpp"
+#include "core/services/submission.hpp"
 
 namespace quorate {
 

@@ -11,11 +11,11 @@
 #include <optional>
 #include <string>
 
-#include "core/host/cluster_state.hpp"
-#include "core/host/node_runtime.hpp"
 #include "core/lanes/log_anchor.hpp"
 #include "core/node/consensus_driver.hpp"
 #include "core/node/follower_progress.hpp"
+#include "core/services/cluster_state.hpp"
+#include "core/services/node_runtime.hpp"
 
 namespace quorate {
 

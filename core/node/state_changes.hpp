@@ -9,11 +9,11 @@
 #include <functional>
 #include <memory>
 
-#include "core/host/consensus.hpp"
-#include "core/host/write_router.hpp"
 #include "core/lanes/catalog_changes.hpp"
 #include "core/lanes/node_catalog.hpp"
 #include "core/node/call_answers.hpp"
+#include "core/services/consensus.hpp"
+#include "core/services/write_router.hpp"
 
 namespace quorate {
 

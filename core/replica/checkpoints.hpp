@@ -6,8 +6,8 @@
 #include <cstddef>
 #include <optional>
 
-#include "core/host/node_health.hpp"
-#include "core/host/node_runtime.hpp"
+#include "core/services/node_health.hpp"
+#include "core/services/node_runtime.hpp"
 #include "core/storage/engine_replica.hpp"
 #include "core/writing/replica_progress.hpp"
 

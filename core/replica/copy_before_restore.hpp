@@ -11,7 +11,7 @@
 #include "base/util/checked_mutex.hpp"
 #include "core/consensus/types.hpp"
 #include "core/data/answers.hpp"
-#include "core/host/node_runtime.hpp"
+#include "core/services/node_runtime.hpp"
 #include "core/storage/engine_files.hpp"
 #include "core/writing/replica_progress.hpp"
 

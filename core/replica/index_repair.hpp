@@ -9,9 +9,9 @@
 #include <functional>
 #include <utility>
 
-#include "core/host/node_health.hpp"
-#include "core/host/node_runtime.hpp"
-#include "core/host/write_router.hpp"
+#include "core/services/node_health.hpp"
+#include "core/services/node_runtime.hpp"
+#include "core/services/write_router.hpp"
 #include "core/writing/replica_progress.hpp"
 
 namespace quorate {

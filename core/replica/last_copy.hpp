@@ -9,9 +9,9 @@
 #include <string_view>
 
 #include "core/cluster/accounts.hpp"
-#include "core/host/cluster_state.hpp"
-#include "core/host/node_health.hpp"
-#include "core/host/node_runtime.hpp"
+#include "core/services/cluster_state.hpp"
+#include "core/services/node_health.hpp"
+#include "core/services/node_runtime.hpp"
 #include "core/storage/engine_reads.hpp"
 #include "core/storage/engine_replica.hpp"
 

@@ -16,14 +16,14 @@
 #include <vector>
 
 #include "base/util/stall_watch.hpp"
-#include "core/host/node_accounts.hpp"
-#include "core/host/node_health.hpp"
-#include "core/host/node_runtime.hpp"
 #include "core/replica/copy_before_restore.hpp"
 #include "core/replica/kept_moments.hpp"
 #include "core/replica/query_stream.hpp"
 #include "core/replica/replica_verifier.hpp"
 #include "core/replica/snapshot_streamer.hpp"
+#include "core/services/node_accounts.hpp"
+#include "core/services/node_health.hpp"
+#include "core/services/node_runtime.hpp"
 #include "core/storage/engine_files.hpp"
 #include "core/storage/engine_reads.hpp"
 #include "core/storage/snapshot_pipe.hpp"

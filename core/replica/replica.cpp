@@ -7,15 +7,15 @@ constexpr std::int64_t kCheckIntervalUs = 1'000'000;
 
 }  // namespace
 
-Replica::Replica(const ReplicaHost& host, ReplicaOptions options, const ReplicaStart& start)
-    : node_(host.node),
-      health_(host.health),
+Replica::Replica(const ReplicaServices& services, ReplicaOptions options, const ReplicaStart& start)
+    : node_(services.node),
+      health_(services.health),
       engine_(std::move(options.engine)),
       store_(std::move(options.snapshots)),
       memory_(std::move(options.outcomes)),
-      deferred_(host.node, host.loop,
+      deferred_(services.node, services.loop,
                 options.may_defer ? dynamic_cast<GroupCommitter*>(engine_.get()) : nullptr,
-                host.reserve,
+                services.reserve,
                 [this] {
                   progress_.applied_index = progress_.applied.index;
                   reads_.wake();
@@ -25,29 +25,31 @@ Replica::Replica(const ReplicaHost& host, ReplicaOptions options, const ReplicaS
                 .applied_index = start.applied.index,
                 .own_index = start.applied.index,
                 .durable = start.log_base},
-      held_(host.node, *engine_, deferred_),
-      outcomes_(host.node, host.cluster, *engine_, progress_, *memory_, start.outcomes_from,
+      held_(services.node, *engine_, deferred_),
+      outcomes_(services.node, services.cluster, *engine_, progress_, *memory_, start.outcomes_from,
                 start.term),
-      verifier_(host.node, host.cluster, host.health, host.router, host.listener, *engine_,
-                *engine_, progress_, options.copied_at),
-      reads_(host.node, host.accounts, host.health, host.stall_watch, *engine_, *engine_,
-             dynamic_cast<SnapshotSource*>(engine_.get()), progress_, verifier_),
-      last_copy_(host.node, host.cluster, host.health, *engine_, *engine_, start.fits_log),
-      snapshots_(host.node, host.health, host.consensus, host.reserve, *engine_, *store_, progress_,
-                 verifier_),
-      restore_(host.node, host.cluster, host.router, *engine_, *engine_, *store_, held_, outcomes_),
-      checkpoints_(host.node, host.health, *engine_, progress_),
-      writes_(host, {.draft = *engine_,
-                     .engine = *engine_,
-                     .progress = progress_,
-                     .held = held_,
-                     .outcomes = outcomes_,
-                     .restore_gate = restore_,
-                     .part_bytes = options.part_bytes,
-                     .writer_cpu_us = std::move(options.writer_cpu_us)}),
-      applier_(host.node, host.cluster, host.health, host.consensus, host.loop, host.listener,
-               host.entry_space, *engine_, progress_, held_, outcomes_, verifier_, restore_,
-               reads_.copy_before_restore(), checkpoints_, writes_.decider()) {
+      verifier_(services.node, services.cluster, services.health, services.router,
+                services.listener, *engine_, *engine_, progress_, options.copied_at),
+      reads_(services.node, services.accounts, services.health, services.stall_watch, *engine_,
+             *engine_, dynamic_cast<SnapshotSource*>(engine_.get()), progress_, verifier_),
+      last_copy_(services.node, services.cluster, services.health, *engine_, *engine_,
+                 start.fits_log),
+      snapshots_(services.node, services.health, services.consensus, services.reserve, *engine_,
+                 *store_, progress_, verifier_),
+      restore_(services.node, services.cluster, services.router, *engine_, *engine_, *store_, held_,
+               outcomes_),
+      checkpoints_(services.node, services.health, *engine_, progress_),
+      writes_(services, {.draft = *engine_,
+                         .engine = *engine_,
+                         .progress = progress_,
+                         .held = held_,
+                         .outcomes = outcomes_,
+                         .restore_gate = restore_,
+                         .part_bytes = options.part_bytes,
+                         .writer_cpu_us = std::move(options.writer_cpu_us)}),
+      applier_(services.node, services.cluster, services.health, services.consensus, services.loop,
+               services.listener, services.entry_space, *engine_, progress_, held_, outcomes_,
+               verifier_, restore_, reads_.copy_before_restore(), checkpoints_, writes_.decider()) {
   if (options.is_altered) verifier_.doubt_copies();
   // A lane reports only when it has a reason, and its last report may say that it has no copy.
   if (options.copied_at != 0) progress_.report_due = true;

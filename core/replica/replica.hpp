@@ -1,6 +1,6 @@
 // Holds one database on one node: its engine, its writes and their outcomes, its reads and its
-// checks. It reaches its node only through ReplicaHost, and has no loop of its own: its lane calls
-// it with entries, messages and the time.
+// checks. It reaches its node only through ReplicaServices, and has no loop of its own: its lane
+// calls it with entries, messages and the time.
 //
 // Threads: members marked [any] may be called from any thread and return immediately, the others
 // only on the writer thread. Most of those may take the lane down.
@@ -15,19 +15,19 @@
 #include <utility>
 #include <vector>
 
-#include "core/host/replica_host.hpp"
 #include "core/replica/last_copy.hpp"
 #include "core/replica/log_applier.hpp"
 #include "core/replica/read_service.hpp"
 #include "core/replica/replica_opening.hpp"
 #include "core/replica/snapshot_transfer.hpp"
+#include "core/services/replica_services.hpp"
 #include "core/writing/write_pipeline.hpp"
 
 namespace quorate {
 
 class Replica {
  public:
-  Replica(const ReplicaHost& host, ReplicaOptions options, const ReplicaStart& start);
+  Replica(const ReplicaServices& services, ReplicaOptions options, const ReplicaStart& start);
 
   // --- state ---
 

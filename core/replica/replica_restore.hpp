@@ -10,9 +10,9 @@
 
 #include <optional>
 
-#include "core/host/cluster_state.hpp"
-#include "core/host/node_runtime.hpp"
-#include "core/host/write_router.hpp"
+#include "core/services/cluster_state.hpp"
+#include "core/services/node_runtime.hpp"
+#include "core/services/write_router.hpp"
 #include "core/storage/engine_files.hpp"
 #include "core/storage/engine_replica.hpp"
 #include "core/storage/snapshot_store.hpp"

@@ -13,13 +13,13 @@
 #include <map>
 #include <string_view>
 
-#include "core/host/cluster_state.hpp"
-#include "core/host/node_health.hpp"
-#include "core/host/node_runtime.hpp"
-#include "core/host/replica_listener.hpp"
-#include "core/host/write_router.hpp"
 #include "core/replica/comparison_schedule.hpp"
 #include "core/replica/index_repair.hpp"
+#include "core/services/cluster_state.hpp"
+#include "core/services/node_health.hpp"
+#include "core/services/node_runtime.hpp"
+#include "core/services/replica_listener.hpp"
+#include "core/services/write_router.hpp"
 #include "core/storage/engine_reads.hpp"
 #include "core/storage/engine_replica.hpp"
 #include "core/wire/batch_codec.hpp"

@@ -9,8 +9,8 @@
 #include <mutex>
 #include <optional>
 
-#include "core/host/node_runtime.hpp"
 #include "core/replica/replica_verifier.hpp"
+#include "core/services/node_runtime.hpp"
 #include "core/storage/engine_reads.hpp"
 #include "core/storage/snapshot_pipe.hpp"
 #include "core/writing/replica_progress.hpp"

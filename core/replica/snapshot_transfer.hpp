@@ -12,10 +12,10 @@
 #include <string>
 #include <utility>
 
-#include "core/host/consensus.hpp"
-#include "core/host/node_health.hpp"
-#include "core/host/node_runtime.hpp"
 #include "core/replica/replica_verifier.hpp"
+#include "core/services/consensus.hpp"
+#include "core/services/node_health.hpp"
+#include "core/services/node_runtime.hpp"
 #include "core/storage/engine_files.hpp"
 #include "core/storage/snapshot_store.hpp"
 #include "core/storage/space_reserve.hpp"

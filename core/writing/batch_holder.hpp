@@ -6,7 +6,7 @@
 
 #include <optional>
 
-#include "core/host/node_runtime.hpp"
+#include "core/services/node_runtime.hpp"
 #include "core/writing/deferred_batches.hpp"
 #include "core/writing/held_batch.hpp"
 

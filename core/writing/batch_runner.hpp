@@ -5,11 +5,11 @@
 
 #include <vector>
 
-#include "core/host/cluster_state.hpp"
-#include "core/host/node_health.hpp"
-#include "core/host/node_runtime.hpp"
-#include "core/host/shared_space.hpp"
-#include "core/host/write_router.hpp"
+#include "core/services/cluster_state.hpp"
+#include "core/services/node_health.hpp"
+#include "core/services/node_runtime.hpp"
+#include "core/services/shared_space.hpp"
+#include "core/services/write_router.hpp"
 #include "core/storage/engine_draft.hpp"
 #include "core/writing/culprit_watch.hpp"
 #include "core/writing/outcome_lookup.hpp"

@@ -15,7 +15,7 @@
 
 #include "core/cluster/cluster_config.hpp"
 #include "core/consensus/types.hpp"
-#include "core/host/submission.hpp"
+#include "core/services/submission.hpp"
 #include "core/wire/transport.hpp"
 
 namespace quorate {

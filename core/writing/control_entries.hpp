@@ -6,11 +6,11 @@
 
 #include <optional>
 
-#include "core/host/cluster_state.hpp"
-#include "core/host/member_changes.hpp"
-#include "core/host/node_accounts.hpp"
-#include "core/host/node_runtime.hpp"
-#include "core/host/shared_space.hpp"
+#include "core/services/cluster_state.hpp"
+#include "core/services/member_changes.hpp"
+#include "core/services/node_accounts.hpp"
+#include "core/services/node_runtime.hpp"
+#include "core/services/shared_space.hpp"
 #include "core/writing/batch_decider.hpp"
 #include "core/writing/replica_progress.hpp"
 #include "core/writing/write_responder.hpp"

@@ -13,10 +13,10 @@
 #include <utility>
 
 #include "base/util/stall_watch.hpp"
-#include "core/host/cluster_state.hpp"
-#include "core/host/consensus.hpp"
-#include "core/host/node_runtime.hpp"
-#include "core/host/submission.hpp"
+#include "core/services/cluster_state.hpp"
+#include "core/services/consensus.hpp"
+#include "core/services/node_runtime.hpp"
+#include "core/services/submission.hpp"
 
 namespace quorate {
 

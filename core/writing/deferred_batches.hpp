@@ -17,8 +17,8 @@
 #include <utility>
 #include <vector>
 
-#include "core/host/node_loop.hpp"
-#include "core/host/node_runtime.hpp"
+#include "core/services/node_loop.hpp"
+#include "core/services/node_runtime.hpp"
 #include "core/storage/group_committer.hpp"
 #include "core/storage/space_reserve.hpp"
 #include "core/wire/batch_codec.hpp"

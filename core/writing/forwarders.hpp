@@ -7,8 +7,8 @@
 #include <cstdint>
 #include <map>
 
-#include "core/host/consensus.hpp"
-#include "core/host/node_runtime.hpp"
+#include "core/services/consensus.hpp"
+#include "core/services/node_runtime.hpp"
 
 namespace quorate {
 

@@ -11,9 +11,9 @@
 #include <unordered_map>
 #include <vector>
 
-#include "core/host/cluster_state.hpp"
-#include "core/host/node_runtime.hpp"
-#include "core/host/submission.hpp"
+#include "core/services/cluster_state.hpp"
+#include "core/services/node_runtime.hpp"
+#include "core/services/submission.hpp"
 #include "core/storage/engine_replica.hpp"
 #include "core/wire/batch_codec.hpp"
 #include "core/wire/outcome_codec.hpp"

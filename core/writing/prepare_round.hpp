@@ -7,8 +7,8 @@
 #include <map>
 #include <optional>
 
-#include "core/host/cluster_state.hpp"
-#include "core/host/node_runtime.hpp"
+#include "core/services/cluster_state.hpp"
+#include "core/services/node_runtime.hpp"
 #include "core/writing/replica_progress.hpp"
 #include "core/writing/write_batch.hpp"
 

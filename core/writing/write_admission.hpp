@@ -6,9 +6,9 @@
 #include <optional>
 #include <vector>
 
-#include "core/host/node_accounts.hpp"
-#include "core/host/node_runtime.hpp"
-#include "core/host/write_router.hpp"
+#include "core/services/node_accounts.hpp"
+#include "core/services/node_runtime.hpp"
+#include "core/services/write_router.hpp"
 #include "core/writing/outcome_lookup.hpp"
 #include "core/writing/write_batch.hpp"
 #include "core/writing/write_responder.hpp"

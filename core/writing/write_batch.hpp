@@ -14,7 +14,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/host/submission.hpp"
+#include "core/services/submission.hpp"
 #include "core/storage/space_ledger.hpp"
 #include "core/wire/batch_codec.hpp"
 

@@ -7,10 +7,10 @@
 #include <vector>
 
 #include "base/util/stall_watch.hpp"
-#include "core/host/cluster_state.hpp"
-#include "core/host/node_runtime.hpp"
-#include "core/host/shared_space.hpp"
-#include "core/host/write_router.hpp"
+#include "core/services/cluster_state.hpp"
+#include "core/services/node_runtime.hpp"
+#include "core/services/shared_space.hpp"
+#include "core/services/write_router.hpp"
 #include "core/writing/culprit_watch.hpp"
 #include "core/writing/write_allowance.hpp"
 #include "core/writing/write_batch.hpp"

@@ -7,28 +7,30 @@
 
 namespace quorate {
 
-WritePipeline::WritePipeline(const ReplicaHost& host, const Options& options)
-    : node_(host.node),
-      cluster_(host.cluster),
+WritePipeline::WritePipeline(const ReplicaServices& services, const Options& options)
+    : node_(services.node),
+      cluster_(services.cluster),
       draft_(options.draft),
-      scheduler_(host.node, host.cluster, host.health, host.consensus, host.loop, host.router,
-                 host.members, host.write_space, options.draft, options.progress, options.outcomes,
-                 batches_, *this),
-      responder_(host.node, host.health, host.consensus, host.router, options.outcomes, batches_,
-                 scheduler_),
-      admission_(host.node, host.accounts, host.router, options.outcomes, batches_, scheduler_,
-                 responder_),
-      culprits_(host.node, host.cluster, host.stall_watch, host.consensus, options.writer_cpu_us),
-      limits_(host.node, host.cluster, host.stall_watch, host.router, host.write_space, batches_,
-              scheduler_, culprits_, options.progress.deferred),
-      runner_(host.node, host.cluster, host.health, host.router, host.write_space, options.draft,
-              options.progress, options.outcomes, batches_, scheduler_, responder_, culprits_,
-              limits_),
-      decider_(host.node, host.cluster, host.health, host.consensus, host.loop, host.router,
-               host.write_space, options.draft, options.progress, options.held, batches_,
-               scheduler_, responder_, options.part_bytes),
-      control_(host.node, host.cluster, host.accounts, host.members, host.write_space,
-               options.progress, responder_, options.restore_gate, decider_) {}
+      scheduler_(services.node, services.cluster, services.health, services.consensus,
+                 services.loop, services.router, services.members, services.write_space,
+                 options.draft, options.progress, options.outcomes, batches_, *this),
+      responder_(services.node, services.health, services.consensus, services.router,
+                 options.outcomes, batches_, scheduler_),
+      admission_(services.node, services.accounts, services.router, options.outcomes, batches_,
+                 scheduler_, responder_),
+      culprits_(services.node, services.cluster, services.stall_watch, services.consensus,
+                options.writer_cpu_us),
+      limits_(services.node, services.cluster, services.stall_watch, services.router,
+              services.write_space, batches_, scheduler_, culprits_, options.progress.deferred),
+      runner_(services.node, services.cluster, services.health, services.router,
+              services.write_space, options.draft, options.progress, options.outcomes, batches_,
+              scheduler_, responder_, culprits_, limits_),
+      decider_(services.node, services.cluster, services.health, services.consensus, services.loop,
+               services.router, services.write_space, options.draft, options.progress, options.held,
+               batches_, scheduler_, responder_, options.part_bytes),
+      control_(services.node, services.cluster, services.accounts, services.members,
+               services.write_space, options.progress, responder_, options.restore_gate, decider_) {
+}
 
 void WritePipeline::maintain() {
   const Term term = cluster_.leadership.term;

@@ -15,7 +15,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/host/replica_host.hpp"
+#include "core/services/replica_services.hpp"
 #include "core/writing/batch_decider.hpp"
 #include "core/writing/batch_runner.hpp"
 #include "core/writing/control_entries.hpp"
@@ -40,7 +40,7 @@ class WritePipeline final : private WriteStages {
     std::function<std::int64_t()> writer_cpu_us;
   };
 
-  WritePipeline(const ReplicaHost& host, const Options& options);
+  WritePipeline(const ReplicaServices& services, const Options& options);
 
   // [any] See WriteRouter::submit().
   void submit(Submission&& submission) { scheduler_.submit(std::move(submission)); }

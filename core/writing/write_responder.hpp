@@ -11,10 +11,10 @@
 #include <map>
 #include <vector>
 
-#include "core/host/consensus.hpp"
-#include "core/host/node_health.hpp"
-#include "core/host/node_runtime.hpp"
-#include "core/host/write_router.hpp"
+#include "core/services/consensus.hpp"
+#include "core/services/node_health.hpp"
+#include "core/services/node_runtime.hpp"
+#include "core/services/write_router.hpp"
 #include "core/writing/outcome_lookup.hpp"
 #include "core/writing/write_batch.hpp"
 #include "core/writing/write_scheduler.hpp"

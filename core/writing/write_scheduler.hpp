@@ -18,14 +18,14 @@
 #include <string>
 #include <vector>
 
-#include "core/host/cluster_state.hpp"
-#include "core/host/consensus.hpp"
-#include "core/host/member_changes.hpp"
-#include "core/host/node_health.hpp"
-#include "core/host/node_loop.hpp"
-#include "core/host/node_runtime.hpp"
-#include "core/host/shared_space.hpp"
-#include "core/host/write_router.hpp"
+#include "core/services/cluster_state.hpp"
+#include "core/services/consensus.hpp"
+#include "core/services/member_changes.hpp"
+#include "core/services/node_health.hpp"
+#include "core/services/node_loop.hpp"
+#include "core/services/node_runtime.hpp"
+#include "core/services/shared_space.hpp"
+#include "core/services/write_router.hpp"
 #include "core/storage/engine_draft.hpp"
 #include "core/writing/commit_queue.hpp"
 #include "core/writing/former_holder.hpp"

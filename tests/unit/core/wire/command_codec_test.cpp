@@ -11,7 +11,7 @@
 
 #include "base/util/hex.hpp"
 #include "core/commands/page_command.hpp"
-#include "core/host/submission.hpp"
+#include "core/services/submission.hpp"
 #include "core/wire/transaction_codec.hpp"
 #include "core/wire/wire_codec.hpp"
 #include "tests/fuzz/sample_messages.hpp"

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "core/host/submission.hpp"
+#include "core/services/submission.hpp"
 
 namespace quorate {
 

@@ -3,13 +3,13 @@
 
 #include <functional>
 
-#include "core/host/member_changes.hpp"
-#include "core/host/node_accounts.hpp"
-#include "core/host/write_router.hpp"
 #include "core/lanes/catalog_checkpoints.hpp"
 #include "core/lanes/cluster_news.hpp"
 #include "core/lanes/delivered_log.hpp"
 #include "core/replica/replica_opening.hpp"
+#include "core/services/member_changes.hpp"
+#include "core/services/node_accounts.hpp"
+#include "core/services/write_router.hpp"
 #include "core/storage/space_reserve.hpp"
 
 namespace quorate {
@@ -60,7 +60,7 @@ struct LaneOptions {
   std::size_t part_bytes = 0;
 };
 
-struct LaneHost : LaneOptions {
+struct LaneServices : LaneOptions {
   const NodeCatalog& catalog;
   CatalogCheckpoints& checkpoints;
   DeliveredLog& delivered;

@@ -9,8 +9,8 @@
 #include <map>
 #include <vector>
 
-#include "core/host/consensus.hpp"
-#include "core/host/node_runtime.hpp"
+#include "core/services/consensus.hpp"
+#include "core/services/node_runtime.hpp"
 
 namespace quorate {
 

@@ -4,21 +4,21 @@
 #pragma once
 
 #include "base/util/stall_watch.hpp"
-#include "core/host/cluster_state.hpp"
-#include "core/host/consensus.hpp"
-#include "core/host/member_changes.hpp"
-#include "core/host/node_accounts.hpp"
-#include "core/host/node_health.hpp"
-#include "core/host/node_loop.hpp"
-#include "core/host/node_runtime.hpp"
-#include "core/host/replica_listener.hpp"
-#include "core/host/shared_space.hpp"
-#include "core/host/write_router.hpp"
+#include "core/services/cluster_state.hpp"
+#include "core/services/consensus.hpp"
+#include "core/services/member_changes.hpp"
+#include "core/services/node_accounts.hpp"
+#include "core/services/node_health.hpp"
+#include "core/services/node_loop.hpp"
+#include "core/services/node_runtime.hpp"
+#include "core/services/replica_listener.hpp"
+#include "core/services/shared_space.hpp"
+#include "core/services/write_router.hpp"
 #include "core/storage/space_reserve.hpp"
 
 namespace quorate {
 
-struct ReplicaHost {
+struct ReplicaServices {
   const NodeRuntime& node;
   const ClusterState& cluster;
   const NodeAccounts& accounts;

@@ -1,4 +1,4 @@
-#include "core/host/submission.hpp"
+#include "core/services/submission.hpp"
 
 #include "core/wire/command_codec.hpp"
 

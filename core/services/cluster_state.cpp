@@ -1,4 +1,4 @@
-#include "core/host/cluster_state.hpp"
+#include "core/services/cluster_state.hpp"
 
 namespace quorate {
 

@@ -1,4 +1,4 @@
-#include "core/host/node_accounts.hpp"
+#include "core/services/node_accounts.hpp"
 
 #include <utility>
 

@@ -1,4 +1,4 @@
-#include "core/host/node_health.hpp"
+#include "core/services/node_health.hpp"
 
 #include <utility>
 

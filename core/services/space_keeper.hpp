@@ -10,10 +10,10 @@
 #include <set>
 #include <utility>
 
-#include "core/host/cluster_state.hpp"
-#include "core/host/consensus.hpp"
-#include "core/host/node_runtime.hpp"
-#include "core/host/shared_space.hpp"
+#include "core/services/cluster_state.hpp"
+#include "core/services/consensus.hpp"
+#include "core/services/node_runtime.hpp"
+#include "core/services/shared_space.hpp"
 #include "core/storage/prepare_limits.hpp"
 #include "core/storage/space_reserve.hpp"
 

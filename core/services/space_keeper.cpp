@@ -1,4 +1,4 @@
-#include "core/host/space_keeper.hpp"
+#include "core/services/space_keeper.hpp"
 
 #include <algorithm>
 #include <functional>

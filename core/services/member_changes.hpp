@@ -3,7 +3,7 @@
 // Threads: the writer thread.
 #pragma once
 
-#include "core/host/cluster_state.hpp"
+#include "core/services/cluster_state.hpp"
 
 namespace quorate {
 
