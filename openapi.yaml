@@ -319,8 +319,8 @@ paths:
         has their results and a `state`, to be sent with the next statements, to any node. The last request has
         `"commit": true`, with or without statements of its own, or `"rollback": true`.
 
-        From its first statements on, the transaction has its turn: other writes wait, reads do not, and nobody else sees
-        its changes. If it is silent or slow while others wait, or the leader changes, it loses its turn, and the next
+        From its first statements on, the transaction holds the write lock: other writes wait, reads do not, and nobody else sees
+        its changes. If it is silent or slow while others wait, or the leader changes, it loses the lock, and the next
         request runs all statements again. If one of them would then answer otherwise, you get 409 `version_conflict`:
         begin again. After a statement has failed, go on from the problem's `state`. The commit takes effect once, however
         often you send it; the results of its own statements have at most 1 MiB. A transaction may take ten minutes.
@@ -493,7 +493,7 @@ paths:
 
         **Long scripts.** A script above the limit for bodies (16 MiB), or with more than 200,000 statements, is an upload
         of up to 1 TiB. It runs once it has arrived, for as long as it takes, while other writes wait. `timeout_ms` is then
-        only the wait for its turn, and `results` is empty.
+        only the wait for the write lock, and `results` is empty.
       parameters:
         - name: dry_run
           in: query
@@ -7403,7 +7403,7 @@ components:
         concurrent:
           type: boolean
           description: |
-            Takes no turn: nobody waits, and each request runs all statements again. Only with the first statements.
+            Takes no write lock: nobody waits, and each request runs all statements again. Only with the first statements.
         timeout_ms:
           $ref: '#/components/schemas/Timeout'
     InteractiveAnswer:

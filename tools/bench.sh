@@ -36,10 +36,10 @@ command_bench() {
       build release quorate quorate-bench
       exec build/release/tests/bench/quorate-bench --server build/release/quorate --commit "$commit" "--$1" "${@:2}"
       ;;
-    diff | dump | large | turns | vectors)
+    diff | dump | large | write-lock | vectors)
       install_packages "${TEST_PACKAGES[@]}"
       build release quorate
-      exec /usr/bin/python3 -m "tests.bench.$1" "${@:2}"
+      exec /usr/bin/python3 -m "tests.bench.${1//-/_}" "${@:2}"
       ;;
     app)
       install_packages "${TEST_PACKAGES[@]}" rsync

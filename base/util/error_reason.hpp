@@ -28,7 +28,7 @@ enum class ErrorReason : std::uint8_t {
   read_only,
   // The user has interrupted a command.
   cancelled,
-  // The sender of a continuation does not hold the write lock. See core/data/turn_step.hpp.
+  // The sender of a continuation does not hold the write lock. See core/data/write_lock_steps.hpp.
   lock_lost,
   // The transaction that a continuation names has ended, or is at another progress.
   transaction_not_open,

@@ -38,10 +38,10 @@ Result<bool> WriteLockGate::take(Lock& lock, const ByteLock& wanted, const LockC
   const bool asks_cluster = needs_cluster(owner, caller);
   const bool is_busy = state_.writer && state_.writer->kind != Kind::helper;
   const std::uint64_t published = state_.published;
-  if (const auto asked = fuse::Clock::now(); asks_cluster && !is_busy && !has_turn(owner, asked)) {
+  if (const auto asked = fuse::Clock::now(); asks_cluster && !is_busy && !may_lock(owner, asked)) {
     const fuse::Millis first =
         state_.locks.is_checkpointing(owner) ? kCheckpointLockWait : kFirstLockWait;
-    wait_for_turn(lock, owner, std::max(want(asked) + first, asked + kLaterLockWait));
+    wait_for_lock(lock, owner, std::max(want(asked) + first, asked + kLaterLockWait));
   }
   if (state_.ended) return fail(*state_.ended);
   const fuse::Clock::time_point now = fuse::Clock::now();
@@ -66,9 +66,9 @@ Result<bool> WriteLockGate::take(Lock& lock, const ByteLock& wanted, const LockC
 void WriteLockGate::wait_before_retry(Lock& lock, std::uint64_t owner, fuse::Millis time) {
   const fuse::Clock::time_point now = fuse::Clock::now();
   if (state_.context.mode != MountMode::shared || !queue_.take_refusal(owner, now) ||
-      state_.has_granted_writer() || has_turn(owner, now))
+      state_.has_granted_writer() || may_lock(owner, now))
     return;
-  wait_for_turn(lock, owner, std::min(want(now) + kFirstLockWait, now + time));
+  wait_for_lock(lock, owner, std::min(want(now) + kFirstLockWait, now + time));
 }
 
 fuse::Clock::time_point WriteLockGate::want(fuse::Clock::time_point now) {
@@ -81,14 +81,14 @@ fuse::Clock::time_point WriteLockGate::want(fuse::Clock::time_point now) {
   return wanted_since_;
 }
 
-bool WriteLockGate::has_turn(std::uint64_t owner, fuse::Clock::time_point now) const {
+bool WriteLockGate::may_lock(std::uint64_t owner, fuse::Clock::time_point now) const {
   return state_.may_write(now) && !queue_.must_yield(owner, now);
 }
 
-void WriteLockGate::wait_for_turn(Lock& lock, std::uint64_t owner,
+void WriteLockGate::wait_for_lock(Lock& lock, std::uint64_t owner,
                                   fuse::Clock::time_point deadline) {
   for (fuse::Clock::time_point now = fuse::Clock::now();
-       now < deadline && !has_turn(owner, now) && !state_.ended && !state_.lock_refusal &&
+       now < deadline && !may_lock(owner, now) && !state_.ended && !state_.lock_refusal &&
        !state_.has_granted_writer();
        now = fuse::Clock::now()) {
     state_.wanted_until = now + kWantedTime;

@@ -26,7 +26,7 @@ class WriteLockGate {
   // Returns false if the lock is busy.
   Result<bool> take(Lock& lock, const ByteLock& wanted, const LockCaller& caller);
   // Must come before a read lock. A process that retries a write waits here for up to `time`, so
-  // that its snapshot is current when its turn comes.
+  // that its snapshot is current when it gets the lock.
   void wait_before_retry(Lock& lock, std::uint64_t owner, fuse::Millis time);
   // Must follow each other change of a lock in the -shm file,
   void note_lock(const ByteLock& set, LockCaller& caller);
@@ -37,8 +37,8 @@ class WriteLockGate {
   bool needs_cluster(std::uint64_t owner, const LockCaller& caller) const;
   // Notes that an application wants to write, and returns since when.
   fuse::Clock::time_point want(fuse::Clock::time_point now);
-  bool has_turn(std::uint64_t owner, fuse::Clock::time_point now) const;
-  void wait_for_turn(Lock& lock, std::uint64_t owner, fuse::Clock::time_point deadline);
+  bool may_lock(std::uint64_t owner, fuse::Clock::time_point now) const;
+  void wait_for_lock(Lock& lock, std::uint64_t owner, fuse::Clock::time_point deadline);
   void check_writer_is_there(LockCaller& caller, bool has_unlocked);
   void check_published(LockCaller& caller, bool has_unlocked);
 

@@ -45,7 +45,7 @@ class OpenSessions {
   const CoreLimits& limits_;
   const std::size_t most_;
   std::mutex mutex_;
-  // Guarded by mutex_. By Transaction::turn.
+  // Guarded by mutex_. By LockStep::id.
   std::map<std::uint64_t, Slot> slots_;
 };
 

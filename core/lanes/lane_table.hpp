@@ -111,7 +111,7 @@ class LaneTable final : private LaneOwner {
   const LaneServices& services_;
   LaneRole role_;
   MissingCopies missing_{services_};
-  // Guards everything below. Locks of the host's members may be taken under it.
+  // Guards everything below. Locks of the services may be taken under it.
   mutable std::mutex mutex_;
   std::map<DatabaseId, LaneSlot> slots_;
   // The slots that have a runtime, and those of them that take a place.

@@ -45,7 +45,7 @@ struct Submission {
   std::int64_t deadline_us = 0;
   std::int64_t arrived_us = 0;
   // 0 for most submissions. A slow transaction queues behind them and runs alone; this is how long
-  // it may take on its next turn.
+  // it may take on its next run.
   std::int64_t next_run_limit_us = 0;
   // Its user may write nowhere.
   bool reads_only = false;

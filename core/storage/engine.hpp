@@ -151,9 +151,9 @@ class StorageEngine {
   // Precondition: nothing is held. Prefer prepare_batch(), which rolls back by RAII.
   virtual Result<BatchOutcome> prepare(const Batch& batch, const PrepareLimits& limits) = 0;
 
-  // Like prepare(), for an opening or a continuation (core/data/turn_step.hpp). An opening first
-  // rolls back an open transaction, and so does prepare(). A continuation needs has_open_turn().
-  // Only the results of new statements count.
+  // Like prepare(), for an opening or a continuation (core/data/write_lock_steps.hpp). An opening
+  // first rolls back an open transaction, and so does prepare(). A continuation needs
+  // has_open_turn(). Only the results of new statements count.
   //
   // After a step that is only tried, the transaction stays open. If a new statement fails, all new
   // ones are undone, or else the whole transaction. After a step that commits, the transaction is

@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "core/commands/page_command.hpp"
-#include "core/data/turn_step.hpp"
+#include "core/data/write_lock_steps.hpp"
 
 namespace quorate {
 namespace {

@@ -1,6 +1,6 @@
 // Lets the transactions that had the write lock under the last leader go first under a new one, in
 // an order in which they can run again without a conflict. A new leader knows each by its
-// continuation, which is refused and comes back as an opening (core/data/turn_step.hpp).
+// continuation, which is refused and comes back as an opening (core/data/write_lock_steps.hpp).
 //
 // Several may have committed in the last leader's draft, each on top of the one before. Nobody
 // knows how many, or their order. So a commit that fails is tried again whenever another one has

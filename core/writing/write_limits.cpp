@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "core/data/turn_step.hpp"
+#include "core/data/write_lock_steps.hpp"
 #include "core/writing/maintenance.hpp"
 
 namespace quorate {

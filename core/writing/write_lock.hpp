@@ -1,5 +1,5 @@
 // Tracks which interactive transaction has the write lock, how far it has come, and for how long it
-// may keep others waiting. See core/data/turn_step.hpp.
+// may keep others waiting. See core/data/write_lock_steps.hpp.
 //
 // Threads: the writer thread.
 #pragma once
@@ -10,7 +10,7 @@
 
 #include "core/cluster/cluster_config.hpp"
 #include "core/cluster/membership.hpp"
-#include "core/data/turn_step.hpp"
+#include "core/data/write_lock_steps.hpp"
 
 namespace quorate {
 

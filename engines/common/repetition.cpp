@@ -1,6 +1,6 @@
 #include "engines/common/repetition.hpp"
 
-#include "core/data/turn_step.hpp"
+#include "core/data/write_lock_steps.hpp"
 
 namespace quorate {
 

@@ -6,7 +6,7 @@
 #include <map>
 #include <mutex>
 
-#include "core/data/turn_step.hpp"
+#include "core/data/write_lock_steps.hpp"
 #include "engines/common/repetition.hpp"
 #include "engines/common/row_count.hpp"
 #include "engines/memory/executor.hpp"

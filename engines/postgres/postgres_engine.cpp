@@ -7,7 +7,7 @@
 #include <thread>
 #include <utility>
 
-#include "core/data/turn_step.hpp"
+#include "core/data/write_lock_steps.hpp"
 #include "core/runtime/task_end.hpp"
 #include "engines/common/row_count.hpp"
 #include "engines/postgres/postgres_error.hpp"

@@ -1,4 +1,4 @@
-// Says what a Transaction does with the database's write lock. See core/data/turn_step.hpp.
+// Says what a Transaction does with the database's write lock. See core/data/write_lock_steps.hpp.
 #pragma once
 
 #include <cstdint>

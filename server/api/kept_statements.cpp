@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "base/util/random_number.hpp"
-#include "core/data/turn_step.hpp"
+#include "core/data/write_lock_steps.hpp"
 #include "core/wire/transaction_codec.hpp"
 
 namespace quorate {

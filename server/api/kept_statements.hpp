@@ -1,5 +1,5 @@
 // The statements of long transactions over several requests, for running them again after they have
-// lost their turn. They are only a cache: a transaction that keeps its turn never needs them.
+// lost the write lock. They are only a cache: a transaction that keeps the lock never needs them.
 //
 // Thread-safe.
 #pragma once

@@ -9,7 +9,7 @@
 #include "base/util/error_reason.hpp"
 #include "base/util/random_number.hpp"
 #include "base/util/unix_time.hpp"
-#include "core/data/turn_step.hpp"
+#include "core/data/write_lock_steps.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/http/await_result.hpp"
 

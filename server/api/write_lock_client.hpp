@@ -1,5 +1,6 @@
-// Sends one transaction to the database in steps (core/data/turn_step.hpp), and tracks whether it
-// holds the write lock. The first step is an opening, and so is the next one after a lost lock.
+// Sends one transaction to the database in steps (core/data/write_lock_steps.hpp), and tracks
+// whether it holds the write lock. The first step is an opening, and so is the next one after a
+// lost lock.
 //
 // Runs on the connection's strand, one step at a time. The destructor does not release the lock,
 // because a transaction may continue in another request: see State.

@@ -77,7 +77,7 @@ void SocketStream::close_cursor() {
   admitted_.slot.reset();
 }
 
-// Every stream ends here, also if its client has left. An open transaction gives up its turn.
+// Every stream ends here, also if its client has left. An open transaction releases its lock.
 void SocketStream::close() {
   close_cursor();
   if (is_in_transaction_) {

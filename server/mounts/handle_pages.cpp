@@ -4,7 +4,7 @@
 
 #include "core/commands/page_command.hpp"
 #include "core/data/commit_key.hpp"
-#include "core/data/turn_step.hpp"
+#include "core/data/write_lock_steps.hpp"
 #include "protocol/pages/mount_rules.hpp"
 #include "protocol/pages/page_query.hpp"
 #include "server/api/handler_tools.hpp"

@@ -19,7 +19,7 @@ namespace quorate {
 
 struct ScriptOptions {
   std::optional<ConsistencyMode> mode = {};
-  // For a load, only the wait for its turn counts.
+  // For a load, only the wait for the write lock counts.
   std::chrono::milliseconds timeout;
   // The changes are undone.
   bool is_dry_run = false;

@@ -8,7 +8,7 @@ import requests
 
 from load import Load
 from processes import PATIENCE_S, PATIENT, wait_until
-from test_turn_holders import LONG_TURNS, Connection
+from test_lock_holders import LONG_HOLDS, Connection
 
 # More than a baton carries, so that only the process that has seen them could run them again.
 STATEMENTS = 40
@@ -52,7 +52,7 @@ def test_a_stopping_leader_transfers_leadership_and_no_write_fails(make_cluster)
 @pytest.mark.parametrize("event", ["stop", "transfer"])
 @pytest.mark.parametrize("route", ["n1", "n2 n3"])
 def test_the_open_transaction_commits_before_the_insert_that_waits(make_cluster, event, route):
-    cluster = make_cluster(flags=[*PATIENT, *LONG_TURNS, "--shutdown-delay-ms", "off", "--shutdown-timeout-ms", "60000",
+    cluster = make_cluster(flags=[*PATIENT, *LONG_HOLDS, "--shutdown-delay-ms", "off", "--shutdown-timeout-ms", "60000",
                                   "--hand-back-after-ms", "600000"])
     leader = cluster.wait_leader("n1")
     leader.must_write("CREATE TABLE item (value)")

@@ -4,7 +4,7 @@ import uuid
 
 import requests
 
-LONG_TURNS = ["--turn-silence-ms", "60000", "--turn-time-ms", "60000"]
+LONG_HOLDS = ["--turn-silence-ms", "60000", "--turn-time-ms", "60000"]
 INSERT = "INSERT INTO item VALUES (1)"
 
 
@@ -22,7 +22,7 @@ def run(node, baton, *sqls, key=None):
 
 
 def test_a_long_transaction_continues_after_its_node_has_died(make_cluster):
-    cluster = make_cluster(flags=LONG_TURNS)
+    cluster = make_cluster(flags=LONG_HOLDS)
     leader = cluster.leader()
     leader.must_write("CREATE TABLE item (value)")
     baton = run(leader, None, "BEGIN IMMEDIATE", *[INSERT] * 100)
@@ -33,7 +33,7 @@ def test_a_long_transaction_continues_after_its_node_has_died(make_cluster):
 
 
 def test_a_node_without_a_leader_fails_the_whole_request_and_ends_nothing(make_cluster):
-    cluster = make_cluster(flags=[*LONG_TURNS, "--default-timeout-ms", "3000"])
+    cluster = make_cluster(flags=[*LONG_HOLDS, "--default-timeout-ms", "3000"])
     leader = cluster.leader()
     leader.must_write("CREATE TABLE item (value)")
     baton = run(leader, None, "BEGIN IMMEDIATE", INSERT)

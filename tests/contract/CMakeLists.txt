@@ -12,7 +12,7 @@ add_executable(contract_tests
   parameter_rows_test.cpp
   reader_test.cpp
   repetition_test.cpp
-  turn_test.cpp
+  write_lock_test.cpp
   restore_test.cpp
   rights_test.cpp
   schema_test.cpp

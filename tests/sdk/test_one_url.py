@@ -11,7 +11,7 @@ import proxies
 import pytest
 import requests
 
-# On a busy machine, no transaction is to lose its turn or meet its deadline by chance.
+# On a busy machine, no transaction is to lose the write lock or meet its deadline by chance.
 PATIENT = ["--turn-silence-ms", "4000", "--turn-time-ms", "8000", "--default-timeout-ms", "30000"]
 
 

@@ -25,7 +25,7 @@ add_executable(quorate-sim
   tenant_checks.cpp
   tenant_faults.cpp
   tenants.cpp
-  turns.cpp
+  lock_holders.cpp
   world.cpp
   ../../server/health/cluster_verdicts.cpp
 )

@@ -100,7 +100,7 @@ void World::write_interactively(int client, Ledger& ledger) {
 
 void World::write_once(int client, Ledger& ledger) {
   if (scheduler_.random.chance(100)) return write_interactively(client, ledger);
-  if (scheduler_.random.chance(turn_share_)) return write_in_turn(client, ledger);
+  if (scheduler_.random.chance(lock_share_)) return write_in_steps(client, ledger);
   if (scheduler_.random.chance(30)) return write_sequence(client, ledger);
   Write& write = new_write(ledger, scheduler_.random.chance(250));
   send_write(write, [this, client] { run_client(client); });

@@ -16,7 +16,7 @@ namespace {
 // Breaking these rules only costs messages or time, or matters only in a coincidence that random
 // runs hardly ever produce. Their controls drive the core directly, in
 // tests/unit/core: raft_test.cpp, raft_membership_test.cpp, snapshot_install_test.cpp,
-// early_answer_test.cpp, pipelining_test.cpp, turn_opening_test.cpp, step_overlap_test.cpp,
+// early_answer_test.cpp, pipelining_test.cpp, lock_opening_test.cpp, step_overlap_test.cpp,
 // log_epoch_test.cpp and lane_rules_test.cpp.
 constexpr std::array kControlledByHand{
     Rule::conflict_hint,

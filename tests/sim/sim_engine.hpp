@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "core/data/turn_step.hpp"
+#include "core/data/write_lock_steps.hpp"
 #include "core/storage/group_committer.hpp"
 #include "engines/memory/memory_engine.hpp"
 #include "tests/sim/sim_disk.hpp"

@@ -70,7 +70,7 @@ World::World(std::uint64_t seed, std::optional<Rule> broken, bool verbose)
     timing_.gather = std::chrono::milliseconds(100);
     if (random.chance(500)) impatient_clients_ = 700;
   }
-  if (seed % 5 == 0) turn_share_ = 600;
+  if (seed % 5 == 0) lock_share_ = 600;
   limits_.early_lock_release = seed % 7 != 0;
   degrades_ = random.chance(500);
   const auto count =

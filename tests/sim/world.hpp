@@ -236,12 +236,12 @@ class World {
   void run_client(int client);
   void write_once(int client, Ledger& ledger);
   void write_interactively(int client, Ledger& ledger);
-  // A transaction that takes a turn. See turns.cpp.
-  struct Turn;
-  void write_in_turn(int client, Ledger& ledger);
-  void send_step(const std::shared_ptr<Turn>& turn, bool replays);
-  void fail_turn(const std::shared_ptr<Turn>& turn, bool replays);
-  void commit_turn(const std::shared_ptr<Turn>& turn, bool replays);
+  // A transaction that holds the write lock. See lock_holders.cpp.
+  struct LockHolder;
+  void write_in_steps(int client, Ledger& ledger);
+  void send_step(const std::shared_ptr<LockHolder>& holder, bool replays);
+  void fail_step(const std::shared_ptr<LockHolder>& holder, bool replays);
+  void commit_step(const std::shared_ptr<LockHolder>& holder, bool replays);
   Write& new_write(Ledger& ledger, bool changes_register);
   void send_write(Write& write, std::function<void()> then);
   // Without `patience_us`, the deadline is random.
@@ -477,7 +477,7 @@ class World {
   // Number of short pauses per thousand pauses of a client.
   int hurried_clients_ = 0;
   // Of a thousand writes, so many take the write lock.
-  int turn_share_ = 60;
+  int lock_share_ = 60;
   // Number of writes per thousand whose deadline may be only milliseconds away.
   int impatient_clients_ = 20;
   bool embedded_ = true;
@@ -512,7 +512,7 @@ class World {
   std::map<std::string, std::set<NodeId>> prepared_;
   // Ids of the transactions that made a set of changes, by the digest of the changes.
   std::map<Digest, std::vector<std::string>> changed_by_;
-  std::int64_t next_turn_ = 0;
+  std::int64_t next_step_ = 0;
   std::int64_t next_key_ = 1;
   // Of every database that an operator has asked for, and of `main`.
   std::map<DatabaseId, Ledger> ledgers_;

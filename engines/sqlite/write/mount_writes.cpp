@@ -5,7 +5,7 @@
 #include "base/util/error_reason.hpp"
 #include "core/cluster/database_info.hpp"
 #include "core/commands/page_command.hpp"
-#include "core/data/turn_step.hpp"
+#include "core/data/write_lock_steps.hpp"
 #include "core/volumes/volume_results.hpp"
 #include "core/writing/maintenance.hpp"
 #include "engines/sqlite/pages/history/mount_notes.hpp"

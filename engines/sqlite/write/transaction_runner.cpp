@@ -12,7 +12,7 @@
 
 #include "base/util/ascii.hpp"
 #include "core/data/series.hpp"
-#include "core/data/turn_step.hpp"
+#include "core/data/write_lock_steps.hpp"
 #include "engines/common/repetition.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/functions/repeatable.hpp"

@@ -1,6 +1,6 @@
 // A request with an Idempotency-Key that may run several transactions, and that its sender may
 // retry on any node. Each transaction gets its id from the key and from its place in the request.
-// So a retry continues in the first attempt's turn, and commits nothing twice.
+// So a retry continues under the first attempt's write lock, and commits nothing twice.
 //
 // Without a key, it notices only that the database is gone. Runs on the connection's strand.
 #pragma once

@@ -8,7 +8,7 @@
 #include "base/util/random_number.hpp"
 #include "base/util/unix_time.hpp"
 #include "core/data/commit_key.hpp"
-#include "core/data/turn_step.hpp"
+#include "core/data/write_lock_steps.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/idempotency_header.hpp"
 #include "server/api/transactions/transaction_fate.hpp"
@@ -214,7 +214,7 @@ awaitable<Result<WriteReceipt>> OpenTransaction::step(const std::vector<Statemen
   }
   if (lock_.state().losses >= WriteLockClient::kMostLosses && !commits) {
     co_return fail(ErrorCode::statement_timeout,
-                   "The transaction has lost its turn " +
+                   "The transaction has lost the write lock " +
                        std::to_string(WriteLockClient::kMostLosses) +
                        " times, because others waited to write. Make it shorter, or raise "
                        "--turn-silence-ms and --turn-time-ms.");

@@ -1,9 +1,9 @@
 // A transaction that a client sends in several requests. The client gets its state with each answer
 // and sends it with the next request, to whichever process.
 //
-// It takes its turn at the leader's writer, and stays open there (core/data/turn_step.hpp). If it
-// has lost that turn, all its statements are run again, and it goes on only if each one answers as
-// it did. So it does not matter who leads.
+// It takes its turn at the leader's writer, and stays open there (core/data/write_lock_steps.hpp).
+// If it has lost that turn, all its statements are run again, and it goes on only if each one
+// answers as it did. So it does not matter who leads.
 #pragma once
 
 #include <boost/asio/awaitable.hpp>

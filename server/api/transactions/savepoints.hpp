@@ -1,8 +1,8 @@
 // The savepoints of a transaction over several requests, by their depth. Each is sent to the leader
-// only before the first write that follows it, so reading takes no turn.
+// only before the first write that follows it, so reading takes no lock.
 //
 // They are statements of the transaction like any other. What was read after a savepoint is thus
-// checked again after a lost turn, even if the transaction has gone back to that savepoint.
+// checked again after a lost lock, even if the transaction has gone back to that savepoint.
 #pragma once
 
 #include <cstddef>

@@ -6,7 +6,7 @@
 
 #include "base/util/unix_time.hpp"
 #include "core/cluster/database_info.hpp"
-#include "core/data/turn_step.hpp"
+#include "core/data/write_lock_steps.hpp"
 #include "server/api/transactions/state_token.hpp"
 
 namespace quorate {

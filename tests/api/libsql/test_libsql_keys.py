@@ -121,7 +121,7 @@ def test_a_request_that_meets_its_deadline_can_be_retried(make_server):
     assert count(server) == 2
 
 
-def test_a_retry_continues_in_the_turn_of_the_first_attempt(make_server):
+def test_a_retry_continues_with_the_lock_of_the_first_attempt(make_server):
     server = make_server("--turn-silence-ms", "60000", "--turn-time-ms", "60000")
     server.must_write("CREATE TABLE item (id INTEGER PRIMARY KEY, name TEXT)")
     baton = None

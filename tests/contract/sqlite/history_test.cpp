@@ -4,7 +4,7 @@
 #include <chrono>
 
 #include "core/commands/command.hpp"
-#include "core/data/turn_step.hpp"
+#include "core/data/write_lock_steps.hpp"
 #include "engines/registry.hpp"
 #include "tests/contract/sqlite/history_mirror.hpp"
 #include "tests/contract/support.hpp"

@@ -6,7 +6,7 @@
 #include <variant>
 
 #include "base/util/error_reason.hpp"
-#include "core/data/turn_step.hpp"
+#include "core/data/write_lock_steps.hpp"
 #include "core/wire/transaction_codec.hpp"
 #include "core/wire/wire_codec.hpp"
 

@@ -1,4 +1,4 @@
-// A single write must not overtake the transaction that had its turn under the last leader. The
+// A single write must not overtake the transaction that held the lock under the last leader. The
 // control is a cluster that has seen no such transactions, whose new leader does not wait.
 #include <doctest/doctest.h>
 
@@ -25,7 +25,7 @@ bool runs_at_once_after(const std::string& key) {
   return is_at_once;
 }
 
-TEST_CASE("a new leader holds single writes back briefly, if turns have been in use") {
+TEST_CASE("a new leader holds single writes back briefly, if the write lock was in use") {
   CHECK_FALSE(runs_at_once_after(commit_key("1")));
   CHECK_FALSE(runs_at_once_after("ada\n" + commit_key("1")));
   CHECK(runs_at_once_after("ada\nother"));

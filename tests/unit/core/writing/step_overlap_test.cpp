@@ -5,7 +5,7 @@
 #include <list>
 #include <set>
 
-#include "core/data/turn_step.hpp"
+#include "core/data/write_lock_steps.hpp"
 #include "tests/unit/core/node/node_pair.hpp"
 
 namespace quorate {

@@ -8,14 +8,13 @@
 namespace quorate {
 namespace {
 
-constexpr std::int64_t kTurnSecond = 1'000'000;
+constexpr std::int64_t kLockSecond = 1'000'000;
 
-Transaction step_of(std::uint64_t turn, const std::string& user,
+Transaction step_of(std::uint64_t id, const std::string& user,
                     std::optional<Digest> progress = {}) {
-  return {
-      .statements = {{.sql = "SELECT 1", .repetition = Repetition{.clock_ms = 1, .seed = turn}}},
-      .login = Login{.user = user},
-      .lock = progress ? LockStep::continuation(turn, *progress) : LockStep::opening(turn)};
+  return {.statements = {{.sql = "SELECT 1", .repetition = Repetition{.clock_ms = 1, .seed = id}}},
+          .login = Login{.user = user},
+          .lock = progress ? LockStep::continuation(id, *progress) : LockStep::opening(id)};
 }
 
 TransactionResult results_for(const Transaction& step) {
@@ -43,7 +42,7 @@ TEST_CASE("a mount keeps the lock after a commit only if it asks to, and the com
   const Transaction keeping = commit_of_pages({.keeps_lock = true});
   lock.note(keeping, results_for(keeping), 0);
   CHECK(lock.is_holder(keeping));
-  CHECK(lock.held_until_us() == 3 * kTurnSecond);
+  CHECK(lock.held_until_us() == 3 * kLockSecond);
   lock.note(commit_of_pages({}), results_for(keeping), 0);
   CHECK_FALSE(lock.is_held());
   lock.note(keeping, fail(ErrorCode::precondition_failed, "stale"), 0);
@@ -58,7 +57,7 @@ TEST_CASE("a new leader waits only for a mount that has had the lock") {
   CHECK_FALSE(former.goes_first(step_of(7, "ann"), false, 0));
 }
 
-TEST_CASE("only the holder's next step continues a turn") {
+TEST_CASE("only the holder's next step keeps the lock") {
   WriteLock lock{CoreLimits{}};
   const Digest first = run_step_at(lock, step_of(7, "ann"), {}, 0);
   const Transaction next = step_of(7, "ann", first);
@@ -81,22 +80,22 @@ TEST_CASE("only the holder's next step continues a turn") {
   CHECK_FALSE(lock.is_held());
 }
 
-TEST_CASE("a turn lasts while its holder goes on, up to a limit") {
+TEST_CASE("the lock is held while its holder continues, up to a limit") {
   WriteLock lock{CoreLimits{}};
   Digest progress = run_step_at(lock, step_of(7, "ann"), {}, 0);
-  CHECK(lock.held_until_us() == kTurnSecond);
+  CHECK(lock.held_until_us() == kLockSecond);
   progress = run_step_at(lock, step_of(7, "ann", progress), progress, 900'000);
   CHECK(lock.held_until_us() == 1'900'000);
   run_step_at(lock, step_of(7, "ann", progress), progress, 2'900'000);
-  CHECK(lock.held_until_us() == 3 * kTurnSecond);
+  CHECK(lock.held_until_us() == 3 * kLockSecond);
   CHECK_FALSE(lock.is_overdue(2'999'999));
-  CHECK(lock.is_overdue(3 * kTurnSecond));
-  CHECK_FALSE(lock.is_expired(599 * kTurnSecond));
-  CHECK(lock.is_expired(601 * kTurnSecond));
-  CHECK_FALSE(lock.set_aside(3 * kTurnSecond));
+  CHECK(lock.is_overdue(3 * kLockSecond));
+  CHECK_FALSE(lock.is_expired(599 * kLockSecond));
+  CHECK(lock.is_expired(601 * kLockSecond));
+  CHECK_FALSE(lock.set_aside(3 * kLockSecond));
 }
 
-TEST_CASE("others wait less and less for a user who abandons turns") {
+TEST_CASE("others wait less and less for a user who abandons the lock") {
   WriteLock lock{CoreLimits{}};
   std::int64_t now_us = 0;
   for (const std::int64_t wait_us : {1'000'000, 500'000, 250'000, 125'000, 125'000}) {
@@ -107,7 +106,7 @@ TEST_CASE("others wait less and less for a user who abandons turns") {
   CHECK(lock.is_of_silent_user(step_of(9, "ann")));
   CHECK_FALSE(lock.is_of_silent_user(step_of(9, "bob")));
   run_step_at(lock, step_of(9, "bob"), {}, now_us);
-  CHECK(lock.held_until_us() == now_us + kTurnSecond);
+  CHECK(lock.held_until_us() == now_us + kLockSecond);
 }
 
 }  // namespace

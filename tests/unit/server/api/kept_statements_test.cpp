@@ -2,7 +2,7 @@
 
 #include <doctest/doctest.h>
 
-#include "core/data/turn_step.hpp"
+#include "core/data/write_lock_steps.hpp"
 
 namespace quorate {
 namespace {

@@ -1,5 +1,5 @@
-// The first step of a turn is answered only once it is certain to have seen current data. The
-// control answers it on a leader that may have been replaced.
+// The first step of a transaction is answered only once it is certain to have seen current data.
+// The control answers it on a leader that may have been replaced.
 #include <doctest/doctest.h>
 
 #include "tests/unit/core/node/node_pair.hpp"
@@ -52,7 +52,7 @@ bool opens_with_the_commit(bool arrives_before_closing) {
   return is_answered;
 }
 
-TEST_CASE("a turn does not open on a leader that no majority has followed since it was asked") {
+TEST_CASE("no step opens on a leader that no majority has followed since it was asked") {
   CHECK_FALSE(opens_without_a_majority(std::nullopt));
   CHECK(opens_without_a_majority(Rule::open_turns_on_current_data));
 }

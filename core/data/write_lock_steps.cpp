@@ -1,4 +1,4 @@
-#include "core/data/turn_step.hpp"
+#include "core/data/write_lock_steps.hpp"
 
 #include <algorithm>
 #include <utility>

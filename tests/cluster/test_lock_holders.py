@@ -6,7 +6,7 @@ import time
 import libsql_stream
 import pytest
 
-LONG_TURNS = ["--turn-silence-ms", "60000", "--turn-time-ms", "60000", "--default-timeout-ms", "60000"]
+LONG_HOLDS = ["--turn-silence-ms", "60000", "--turn-time-ms", "60000", "--default-timeout-ms", "60000"]
 
 
 class Connection(libsql_stream.Connection):
@@ -21,7 +21,7 @@ class Connection(libsql_stream.Connection):
 
 @pytest.mark.parametrize("early_lock_release", ["off", "on"])
 def test_the_holder_goes_first_under_a_new_leader(make_cluster, early_lock_release):
-    cluster = make_cluster(flags=[*LONG_TURNS, "--early-lock-release", early_lock_release])
+    cluster = make_cluster(flags=[*LONG_HOLDS, "--early-lock-release", early_lock_release])
     leader = cluster.leader()
     leader.must_write("CREATE TABLE hot AS SELECT 0 AS value")
     followers = list(cluster.others(leader))

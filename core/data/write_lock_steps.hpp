@@ -35,8 +35,8 @@ inline std::size_t first_number(const Transaction& step) {
   return is_continuation(step) ? 1 : 0;
 }
 
-// Whether it keeps its turn, and may run, for as long as it takes. Like VACUUM, that needs the
-// right to define tables.
+// Whether it keeps the write lock, and may run, for as long as it takes. Like VACUUM, that needs
+// the right to define tables.
 inline bool holds_writer(const Transaction& step) {
   return step.is_load && (!step.rights || step.rights->everywhere(Access::write));
 }

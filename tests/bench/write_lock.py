@@ -92,7 +92,7 @@ def measure_lengths(url: str) -> None:
 
 
 def main() -> None:
-    argparse.ArgumentParser(prog="./dev bench turns", description=__doc__).parse_args()
+    argparse.ArgumentParser(prog="./dev bench write-lock", description=__doc__).parse_args()
     with running_cluster() as cluster:
         urls = [host.url for host in cluster.hosts]
         write(urls[0], "CREATE TABLE hot AS SELECT 0 AS value")

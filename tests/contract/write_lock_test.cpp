@@ -2,7 +2,7 @@
 #include <random>
 #include <set>
 
-#include "core/data/turn_step.hpp"
+#include "core/data/write_lock_steps.hpp"
 #include "tests/contract/support.hpp"
 
 namespace quorate::testing {
@@ -29,7 +29,7 @@ Result<TransactionResult> outcome_of_step(TestDatabase& engine, const Transactio
 }
 
 template <typename Body>
-void for_every_engine_with_turns(Body&& body) {
+void for_every_engine_with_steps(Body&& body) {
   for_every_replicated_engine([&](const std::string& name) {
     TestEngine engine(name);
     body(engine);
@@ -41,7 +41,7 @@ void for_every_engine_with_turns(Body&& body) {
 }
 
 TEST_CASE("a transaction stays open between its steps, and a failed one is undone") {
-  for_every_engine_with_turns([](TestDatabase& engine) {
+  for_every_engine_with_steps([](TestDatabase& engine) {
     engine.apply({"CREATE TABLE t (a INTEGER PRIMARY KEY)"});
     expect_value(outcome_of_step(engine, step_with({}, {"INSERT INTO t VALUES (1)"})));
     CHECK(engine->has_open_turn());
@@ -61,7 +61,7 @@ TEST_CASE("a transaction stays open between its steps, and a failed one is undon
 }
 
 TEST_CASE("an open transaction leaves no trace when something else runs") {
-  for_every_engine_with_turns([](TestDatabase& engine) {
+  for_every_engine_with_steps([](TestDatabase& engine) {
     engine.apply({"CREATE TABLE t (a INTEGER PRIMARY KEY)"});
     expect_value(outcome_of_step(engine, step_with({}, {"INSERT INTO t VALUES (1)"})));
     expect_value(outcome_of_step(engine, step_with({}, {"INSERT INTO t VALUES (1)"})));

@@ -68,7 +68,7 @@ def test_clients_of_one_row_need_no_retry(start):
     assert balance(server) == 292 and server.rows("SELECT count(*) FROM note") == [[192]]
 
 
-def test_writers_wait_for_a_turn_and_readers_do_not(start):
+def test_writers_wait_for_the_lock_and_readers_do_not(start):
     server = start(*LONG)
     holder, reader = Stream(server), Stream(server)
     assert holder.run("BEGIN IMMEDIATE") == [] and holder.run("UPDATE purse SET balance = 0") == []
@@ -143,7 +143,7 @@ def test_a_silent_holder_is_set_aside_and_run_again(start, statements):
     assert server.rows("SELECT text FROM note ORDER BY id") == texts
 
 
-def test_a_turn_stays_while_nobody_waits(start):
+def test_the_lock_stays_while_nobody_waits(start):
     server = start("--turn-silence-ms", 1, "--turn-time-ms", 1)
     stream = Stream(server)
     stream.run("BEGIN IMMEDIATE")
@@ -153,7 +153,7 @@ def test_a_turn_stays_while_nobody_waits(start):
     assert stream.run("COMMIT") == [] and balance(server) == 115
 
 
-def test_a_transaction_that_keeps_losing_its_turn_fails(start):
+def test_a_transaction_that_keeps_losing_the_lock_fails(start):
     server = start("--turn-silence-ms", 1)
     stream = Stream(server)
     stream.run("BEGIN IMMEDIATE")
@@ -161,11 +161,11 @@ def test_a_transaction_that_keeps_losing_its_turn_fails(start):
         assert stream.run("UPDATE purse SET balance = balance + 1") == []
         server.must_write("INSERT INTO note (text) VALUES ('')")
     [refused] = stream.send(*execute("SELECT 1"))
-    assert "lost its turn 10 times" in refused["error"]["message"]
+    assert "lost the write lock 10 times" in refused["error"]["message"]
     assert stream.run("ROLLBACK") == [] and balance(server) == 100
 
 
-def test_other_writers_go_before_the_next_abandoned_turn(start):
+def test_other_writers_go_before_the_next_abandoned_transaction(start):
     server = start("--turn-silence-ms", 4000, "--turn-time-ms", 60_000)
     send(server, "SELECT 1")
     with concurrent.futures.ThreadPoolExecutor(3) as pool:
