@@ -4,13 +4,13 @@
 // transactions to the open batch, changes() seals it, and the next batch may then run on top.
 // Nothing in the draft is durable or visible to readers. Only the format `pages` has a draft.
 //
-// Between the sealed batches and the open one lies the shelf. It has interactive transactions that
-// have committed in the draft, and that changes() will seal as one batch.
+// Between the sealed batches and the open one lies the released batch. Its interactive transactions
+// have committed in the draft and released the write lock early. changes() seals them as one batch.
 //
 // Threads: the node's writer thread. Calls block.
 //
-// Errors. If a call fails, the open batch is gone; the shelf and the sealed ones stay. The error is
-// `corrupt` if the draft meets damage in the replica.
+// Errors. If a call fails, the open batch is gone; the released batch and the sealed ones stay. The
+// error is `corrupt` if the draft meets damage in the replica.
 #pragma once
 
 #include <cstddef>
@@ -36,30 +36,30 @@ class EngineDraft {
 
   // Opens a batch and runs each transaction as if in its own savepoint. A failed transaction does
   // not fail the batch. Precondition: no batch is open, other than a transaction between two steps,
-  // which is rolled back, and the shelf is empty.
+  // which is rolled back, and the released batch is empty.
   virtual Result<BatchOutcome> prepare(const Batch& batch, const PrepareLimits& limits) = 0;
   // These two work as in StorageEngine.
   virtual Result<BatchOutcome> prepare_step(const Transaction& step,
                                             const PrepareLimits& limits) = 0;
   virtual bool has_open_turn() const = 0;
-  // Offers the open batch, whose step has just committed, to the shelf. Returns true if the next
-  // step may run on top of it. Otherwise changes() or drop_draft() must follow.
-  virtual Result<bool> shelve() { return false; }
-  // Number of transactions on the shelf.
-  virtual std::size_t shelved() const { return 0; }
+  // Offers the open batch, whose step has just committed, to the released batch. Returns true if
+  // the next step may run on top of it. Otherwise changes() or drop_draft() must follow.
+  virtual Result<bool> release_early() { return false; }
+  // Number of transactions in the released batch.
+  virtual std::size_t released() const { return 0; }
 
   // Runs more transactions in the open batch, as if prepare() had been given them after its own.
   // Returns nullopt if the whole batch has to be re-run; no batch is open then.
   virtual Result<std::optional<BatchOutcome>> extend(const Batch& more,
                                                      const PrepareLimits& limits) = 0;
-  // Returns what the shelf and the open batch have changed, in parts of about `max_bytes` each. A
-  // transaction between two steps is left out, and stays open. From the first call on, nothing can
-  // be run until the last part has sealed the batch. A failure in any later call than the first
-  // also drops the draft.
+  // Returns what the released batch and the open batch have changed, in parts of about `max_bytes`
+  // each. A transaction between two steps is left out, and stays open. From the first call on,
+  // nothing can be run until the last part has sealed the batch. A failure in any later call than
+  // the first also drops the draft.
   virtual Result<ChangesPart> changes(std::size_t max_bytes) = 0;
   // Discards the open batch, if there is one. Between two parts of changes(), it drops the draft.
   virtual void discard_batch() noexcept = 0;
-  // Discards all batches and the shelf, so that the next batch runs on the replica. Sealed
+  // Discards all batches, also the released one, so that the next batch runs on the replica. Sealed
   // changes can still be applied. Must be called when a sealed batch will not be the next to be
   // committed. Committing changes other than those of the oldest sealed batch does the same.
   virtual void drop_draft() noexcept = 0;

@@ -47,7 +47,8 @@ void BatchRunner::run(std::vector<Submission> submissions) {
   // A user who may write nowhere does not get the write lock.
   if (first.reads_only && !releases_lock(first.transaction)) first.transaction.lock.id = 0;
   if (is_step(first.transaction)) return run_step(std::move(submissions));
-  if (batches_.open && batches_.open->is_shelved) return scheduler_.requeue(std::move(submissions));
+  if (batches_.open && batches_.open->is_released)
+    return scheduler_.requeue(std::move(submissions));
   batches_.open ? extend(std::move(submissions)) : begin(std::move(submissions));
 }
 
@@ -89,7 +90,7 @@ bool BatchRunner::drop_culprit(std::vector<Submission>& submissions, Batch& batc
   // Copies that arrive later get the same response.
   responder_.refuse(*verdict->culprit, std::move(verdict->error));
   submissions.erase(submissions.begin() + (verdict->culprit - submissions.data()));
-  const bool was_open = batches_.open && !batches_.open->is_shelved;
+  const bool was_open = batches_.open && !batches_.open->is_released;
   scheduler_.requeue(was_open ? take_open_before(std::move(submissions)) : std::move(submissions));
   return true;
 }
@@ -110,9 +111,9 @@ void BatchRunner::open_batch(std::vector<Submission> submissions, Batch batch,
   add_results(std::move(submissions), std::move(batch), *outcome, since_us);
 }
 
-// A step runs alone. If a batch is open, it is on the shelf.
+// A step runs alone. If a batch is open, it is in the released batch.
 void BatchRunner::run_step(std::vector<Submission> submissions) {
-  if (batches_.open && draft_.shelved() != batches_.open->submissions.size() &&
+  if (batches_.open && draft_.released() != batches_.open->submissions.size() &&
       node_.keeps(Rule::notice_lost_shelf)) {
     scheduler_.drop_draft();
     return scheduler_.requeue(take_open_before(std::move(submissions)));
@@ -169,10 +170,11 @@ void BatchRunner::end_step(std::vector<Submission> submissions, Batch batch,
                            Result<BatchOutcome> outcome, ConsistencyMode mode,
                            std::int64_t since_us) {
   const bool has_committed = outcome && outcome->transactions.front();
-  const Result<bool> is_shelved =
-      has_committed && may_overlap(batch.front(), mode, node_.limits()) ? draft_.shelve() : false;
-  if (!is_shelved) outcome = fail(is_shelved);
-  const bool is_committed = has_committed && is_shelved;
+  const Result<bool> is_released = has_committed && may_overlap(batch.front(), mode, node_.limits())
+                                       ? draft_.release_early()
+                                       : false;
+  if (!is_released) outcome = fail(is_released);
+  const bool is_committed = has_committed && is_released;
   if (outcome && batches_.open) {
     add_results(std::move(submissions), std::move(batch), *outcome, since_us);
   } else {
@@ -180,8 +182,8 @@ void BatchRunner::end_step(std::vector<Submission> submissions, Batch batch,
   }
   if (!is_committed) return;
   WriteBatch& open = *batches_.open;
-  open.is_shelved = *is_shelved;
-  open.is_full = !open.is_shelved || open.size() >= node_.limits().batch_transactions ||
+  open.is_released = *is_released;
+  open.is_full = !open.is_released || open.size() >= node_.limits().batch_transactions ||
                  open.bytes >= node_.limits().batch_bytes;
 }
 
@@ -307,7 +309,7 @@ void BatchRunner::expire(std::int64_t now_us) {
   if (std::ranges::none_of(batches_.open->submissions, is_late) &&
       std::ranges::none_of(batches_.open->refused, is_late, &PendingAnswer::submission))
     return;
-  draft_.shelved() != 0 ? scheduler_.drop_draft() : draft_.discard_batch();
+  draft_.released() != 0 ? scheduler_.drop_draft() : draft_.discard_batch();
   scheduler_.requeue(take_open_before({}));
 }
 

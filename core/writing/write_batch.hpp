@@ -67,8 +67,8 @@ struct WriteBatch {
   std::int64_t begun_us = 0;
   // No more transactions may be added.
   bool is_full = false;
-  // Its transactions are on the engine's shelf, so steps can run on top while it is open.
-  bool is_shelved = false;
+  // Its transactions are in the engine's released batch, so steps can run on top while it is open.
+  bool is_released = false;
   std::int64_t opened_us = 0;
 
   // --- its way into the log ---

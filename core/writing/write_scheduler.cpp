@@ -15,9 +15,9 @@ namespace {
 // that is in flight only after this long, which is about a commit between nodes next to each other.
 // Where a commit takes longer, the nodes would mostly wait.
 constexpr std::int64_t kFollowUs = 1'000;
-// How long the shelf gathers while more wait for the write lock than are on it. Each entry that is
-// saved shortens their wait.
-constexpr std::int64_t kShelfUs = 8'000;
+// How long the released batch gathers while more wait for the write lock than are in it. Each entry
+// that is saved shortens their wait.
+constexpr std::int64_t kGatherUs = 8'000;
 
 std::vector<Submission> alone(Submission&& submission) {
   std::vector<Submission> one;
@@ -124,8 +124,8 @@ void WriteScheduler::go_on_at(std::int64_t when_us) {
 // Returns when the next batch may follow those in flight.
 std::int64_t WriteScheduler::closing_due_us() const {
   const auto& open = batches_.open;
-  if (open && open->is_shelved && queue_.size() > open->size() + 1)
-    return open->opened_us + kShelfUs;
+  if (open && open->is_released && queue_.size() > open->size() + 1)
+    return open->opened_us + kGatherUs;
   return batches_.in_flight.empty() ? 0 : batches_.in_flight.back().closed_us + kFollowUs;
 }
 
@@ -150,7 +150,7 @@ bool WriteScheduler::advance(std::int64_t now_us) {
 bool WriteScheduler::may_run(std::int64_t now_us) const {
   if (is_draining_) return false;
   const auto& open = batches_.open;
-  if (open && !open->is_shelved) return !open->is_full && !queue_.empty();
+  if (open && !open->is_released) return !open->is_full && !queue_.empty();
   return batches_.empty() ||
          (!space_.takes_one_at_a_time() && !space_.is_low() && !queue_.has_slow_due(now_us));
 }
@@ -161,7 +161,7 @@ bool WriteScheduler::overlaps(const Submission& submission) const {
 
 // Whether all that is open in the draft is the holder's.
 bool WriteScheduler::is_draft_free() const {
-  return batches_.empty() || (!is_draining_ && (!batches_.open || batches_.open->is_shelved));
+  return batches_.empty() || (!is_draining_ && (!batches_.open || batches_.open->is_released));
 }
 
 bool WriteScheduler::may_run_step(const Submission& step) const {
@@ -184,7 +184,7 @@ bool WriteScheduler::run_next(std::int64_t now_us, bool is_due) {
       return true;
     }
   }
-  if (open && open->is_shelved) {
+  if (open && open->is_released) {
     open->is_full |= !queue_.empty();
     return false;
   }
@@ -313,7 +313,7 @@ void WriteScheduler::retry_as_slow(Submission&& submission, std::int64_t now_us)
 // committed. So that is also how long a batch may wait for it.
 void WriteScheduler::expect_clients_of(const WriteBatch& done, std::int64_t now_us) {
   // Steps run one at a time.
-  if (done.is_shelved || lock_.is_held()) return;
+  if (done.is_released || lock_.is_held()) return;
   queue_.expect(done.size(),
                 now_us + std::min(2 * (now_us - done.begun_us), to_us(node_.timing().gather)),
                 batches_.open ? batches_.open->size() : 0);

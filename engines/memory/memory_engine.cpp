@@ -266,7 +266,7 @@ void MemoryEngine::move_to_shelf() {
   ++shelf_->transactions;
 }
 
-Result<bool> MemoryEngine::shelve() {
+Result<bool> MemoryEngine::release_early() {
   if (!open_ || has_open_turn()) return fail(ErrorCode::internal, "No step has committed.");
   move_to_shelf();
   return true;

@@ -31,8 +31,8 @@ class MemoryEngine : public ReplicatedEngine {
   Result<BatchOutcome> prepare(const Batch& batch, const PrepareLimits& limits) override;
   Result<BatchOutcome> prepare_step(const Transaction& step, const PrepareLimits& limits) override;
   bool has_open_turn() const override { return open_ && turn_insert_id_; }
-  Result<bool> shelve() override;
-  std::size_t shelved() const override { return shelf_ ? shelf_->transactions : 0; }
+  Result<bool> release_early() override;
+  std::size_t released() const override { return shelf_ ? shelf_->transactions : 0; }
   Result<std::optional<BatchOutcome>> extend(const Batch& more,
                                              const PrepareLimits& limits) override;
   Result<ChangesPart> changes(std::size_t max_bytes) override;

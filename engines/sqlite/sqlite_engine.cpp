@@ -157,12 +157,12 @@ bool SqliteEngine::has_open_turn() const {
   return writer_ && writer_->has_open_turn();
 }
 
-Result<bool> SqliteEngine::shelve() {
-  return guarded([&] { return writer().shelve(); });
+Result<bool> SqliteEngine::release_early() {
+  return guarded([&] { return writer().release_early(); });
 }
 
-std::size_t SqliteEngine::shelved() const {
-  return writer_ ? writer_->shelved() : 0;
+std::size_t SqliteEngine::released() const {
+  return writer_ ? writer_->released() : 0;
 }
 
 Result<std::optional<BatchOutcome>> SqliteEngine::extend(const Batch& more,

@@ -37,8 +37,8 @@ class SqliteEngine : public ReplicatedEngine, public SnapshotSource, public Grou
   Result<BatchOutcome> prepare_step(const Transaction& step, const PrepareLimits& limits) override;
   bool has_open_turn() const override;
   bool runs_series() const override { return true; }
-  Result<bool> shelve() override;
-  std::size_t shelved() const override;
+  Result<bool> release_early() override;
+  std::size_t released() const override;
   Result<std::optional<BatchOutcome>> extend(const Batch& more,
                                              const PrepareLimits& limits) override;
   Result<ChangesPart> changes(std::size_t max_bytes) override;

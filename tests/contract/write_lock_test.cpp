@@ -105,51 +105,52 @@ TEST_CASE("an opening checks the answers before it, also of statements that were
   });
 }
 
-// Commits the transaction in the draft, and returns whether the shelf takes more.
-bool shelve(TestEngine& engine, const std::string& sql) {
+// Commits the transaction in the draft, and returns whether the released batch takes more.
+bool release_early(TestEngine& engine, const std::string& sql) {
   expect_value(outcome_of_step(engine, step_with({}, {sql})));
   expect_value(outcome_of_step(engine, next_step({})));
-  return expect_value(engine->shelve());
+  return expect_value(engine->release_early());
 }
 
 // The follower gets it too.
-void commit_shelf(TestEngine& engine) {
+void commit_released(TestEngine& engine) {
   const Position applied = engine->get_version();
   engine.commit(PreparedBatch(*engine, {}), {.index = applied.index + 1, .term = applied.term});
 }
 
-TEST_CASE("the shelf is sealed under an open transaction, which stays open and out of it") {
+TEST_CASE(
+    "the released batch is sealed under an open transaction, which stays open and out of it") {
   for_every_replicated_engine([](const std::string& name) {
     TestEngine engine(name);
     engine.apply({"CREATE TABLE t (a INTEGER PRIMARY KEY)"});
-    REQUIRE(shelve(engine, "INSERT INTO t VALUES (1)"));
-    REQUIRE(shelve(engine, "INSERT INTO t VALUES (2)"));
+    REQUIRE(release_early(engine, "INSERT INTO t VALUES (1)"));
+    REQUIRE(release_early(engine, "INSERT INTO t VALUES (2)"));
     CHECK_FALSE(engine->prepare(batch({"DELETE FROM t"}), {}));
     expect_value(outcome_of_step(engine, step_with({}, {"DELETE FROM t WHERE a = 1"})));
-    CHECK(engine->shelved() == 2);
+    CHECK(engine->released() == 2);
     CHECK(engine.rows("SELECT a FROM t").empty());
-    commit_shelf(engine);
+    commit_released(engine);
     CHECK(engine.rows("SELECT a FROM t") == std::vector<Row>{{integer(1)}, {integer(2)}});
     REQUIRE(engine->has_open_turn());
-    CHECK_FALSE(engine->shelved());
+    CHECK_FALSE(engine->released());
     expect_value(outcome_of_step(engine, next_step({})));
-    commit_shelf(engine);
+    commit_released(engine);
     CHECK(engine.rows("SELECT a FROM t") == std::vector<Row>{{integer(2)}});
   });
 }
 
 // Rows of many sizes make the file grow and shrink, and large ones overflow SQLite's cache.
-TEST_CASE("whatever is shelved, discarded and sealed, the copies get the committed transactions") {
+TEST_CASE("whatever is released, discarded and sealed, the copies get the committed transactions") {
   for_every_replicated_engine([](const std::string& name) {
     TestEngine engine(name);
     if (name != "memory") engine.apply({"PRAGMA auto_vacuum = FULL"});
     engine.apply({"CREATE TABLE t (a INTEGER PRIMARY KEY, b TEXT)"});
     std::mt19937 random(7);
     std::set<std::int64_t> stored;
-    std::set<std::int64_t> shelved;
+    std::set<std::int64_t> released;
     const auto seal = [&] {
-      if (engine->shelved() != 0) commit_shelf(engine);
-      stored = shelved;
+      if (engine->released() != 0) commit_released(engine);
+      stored = released;
     };
     for (std::int64_t id = 1; id <= 300; ++id) {
       const bool deletes = random() % 4 == 0;
@@ -164,12 +165,12 @@ TEST_CASE("whatever is shelved, discarded and sealed, the copies get the committ
         engine->discard_batch();
       } else if (random() % 20 == 0) {
         engine->drop_draft();
-        shelved = stored;
+        released = stored;
       } else {
         expect_value(outcome_of_step(engine, next_step({})));
-        if (deletes) std::erase_if(shelved, [id](std::int64_t each) { return each > id - 8; });
-        if (!deletes) shelved.insert(id);
-        if (!expect_value(engine->shelve())) seal();
+        if (deletes) std::erase_if(released, [id](std::int64_t each) { return each > id - 8; });
+        if (!deletes) released.insert(id);
+        if (!expect_value(engine->release_early())) seal();
       }
       std::set<std::int64_t> found;
       for (const Row& row : engine.rows("SELECT a FROM t"))

@@ -65,7 +65,7 @@ class Campaign {
     total_.drafts.dropped += one.drafts.dropped;
     total_.drafts.continued += one.drafts.continued;
     total_.drafts.steps_on_top += one.drafts.steps_on_top;
-    total_.drafts.shared_shelves += one.drafts.shared_shelves;
+    total_.drafts.shared_releases += one.drafts.shared_releases;
     total_.replays += one.replays;
     total_.leaders += one.leaders;
     total_.crashes += one.crashes;
@@ -106,7 +106,7 @@ class Campaign {
         "  turns:    %llu steps in open transactions, %llu on top of undecided ones, %llu shared "
         "entries\n",
         number(total_.drafts.continued), number(total_.drafts.steps_on_top),
-        number(total_.drafts.shared_shelves));
+        number(total_.drafts.shared_releases));
     std::printf("  engines:  %llu drafts dropped, %llu bases, %llu replays of missing entries\n",
                 number(total_.drafts.dropped), number(total_.restores), number(total_.replays));
     std::printf("  nodes:    %llu leaders, %llu crashes, %llu quarantines\n",

@@ -26,7 +26,7 @@ struct DraftCounts {
   std::uint64_t continued = 0;
   // Steps that ran on top of undecided transactions, and log entries that several of them shared.
   std::uint64_t steps_on_top = 0;
-  std::uint64_t shared_shelves = 0;
+  std::uint64_t shared_releases = 0;
 };
 
 class SimEngine final : public MemoryEngine, public GroupCommitter {
@@ -65,13 +65,13 @@ class SimEngine final : public MemoryEngine, public GroupCommitter {
     before_prepare_(alone);
     changes_.clear();
     if (is_continuation(step)) ++counts_.continued;
-    if (sealed_batches() != 0 || shelved() != 0) ++counts_.steps_on_top;
+    if (sealed_batches() != 0 || released() != 0) ++counts_.steps_on_top;
     return MemoryEngine::prepare_step(step, with_slow_ones(limits, alone));
   }
 
   Result<ChangesPart> changes(std::size_t max_bytes) override {
     const bool is_on_top = sealed_batches() != 0;
-    if (shelved() > 1) ++counts_.shared_shelves;
+    if (released() > 1) ++counts_.shared_releases;
     auto part = MemoryEngine::changes(max_bytes);
     if (!part) return part;
     changes_ += part->bytes;

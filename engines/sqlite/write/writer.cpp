@@ -109,7 +109,7 @@ Result<void> Writer::execute(const std::string& sql) {
 
 Result<BatchOutcome> Writer::prepare(const Batch& batch, const PrepareLimits& limits) {
   if (auto closed = check_closed(); !closed) return fail(closed);
-  if (shelved() != 0) return fail(ErrorCode::internal, "prepare() needs an empty shelf.");
+  if (released() != 0) return fail(ErrorCode::internal, "prepare() needs an empty shelf.");
   return attempt([&]() -> Result<BatchOutcome> {
     Result<BatchOutcome> outcome = run_batch(batch, limits);
     Result<void> fits = outcome ? session_->check_written(limits) : Result<void>();
@@ -232,7 +232,7 @@ Result<void> Writer::commit_to_shelf() {
   std::unique_ptr<DraftSession> session = std::move(session_);
   if (session->failure()) return std::unexpected(*session->failure());
   const PageNumber own_page = draft_.has_new_schema() ? session->find_own_page() : shelf_.own_page;
-  draft_.shelve();
+  draft_.release_early();
   ++shelf_.transactions;
   shelf_.own_page = own_page;
   add_to(shelf_.summary, session->runner().take_summary());
@@ -241,7 +241,7 @@ Result<void> Writer::commit_to_shelf() {
   return {};
 }
 
-Result<bool> Writer::shelve() {
+Result<bool> Writer::release_early() {
   if (!is_open_ || has_open_turn_) return fail(ErrorCode::internal, "No step has committed.");
   const std::uint32_t version = draft_.sqlite_version();
   // The next transaction would discard that history, or rebuild indexes once more.
@@ -250,7 +250,7 @@ Result<bool> Writer::shelve() {
     return false;
   return attempt([this]() -> Result<bool> {
     if (auto committed = commit_to_shelf(); !committed) return fail(committed);
-    return draft_.shelved_pages() * draft_.layout().page_bytes < kShelfBytes;
+    return draft_.released_pages() * draft_.layout().page_bytes < kShelfBytes;
   });
 }
 
@@ -264,13 +264,13 @@ ChangesPart Writer::take(std::size_t max_bytes) {
 
 Result<ChangesPart> Writer::changes(std::size_t max_bytes) {
   const bool seals_open = is_open_ && !has_open_turn_;
-  if (!seals_open && shelved() == 0 && !draft_.is_sealing())
+  if (!seals_open && released() == 0 && !draft_.is_sealing())
     return fail(ErrorCode::internal, "changes() needs an open batch.");
   return attempt([&]() -> Result<ChangesPart> {
     if (draft_.is_sealing()) return take(max_bytes);
     const std::optional<std::uint32_t> of_mount = mounts_.seal(shelf_.summary);
     if (of_mount) {
-      draft_.shelve();
+      draft_.release_early();
       is_open_ = false;
     } else if (auto committed = seals_open ? commit_to_shelf() : Result<void>(); !committed) {
       return fail(committed);

@@ -29,8 +29,8 @@ class Writer {
   Result<BatchOutcome> prepare(const Batch& batch, const PrepareLimits& limits);
   Result<BatchOutcome> prepare_step(const Transaction& step, const PrepareLimits& limits);
   bool has_open_turn() const { return has_open_turn_; }
-  Result<bool> shelve();
-  std::size_t shelved() const { return shelf_.transactions; }
+  Result<bool> release_early();
+  std::size_t released() const { return shelf_.transactions; }
   Result<std::optional<BatchOutcome>> extend(const Batch& more, const PrepareLimits& limits);
   // Opens a batch with SQL that is not a client's.
   Result<void> execute(const std::string& sql);

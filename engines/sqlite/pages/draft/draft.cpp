@@ -34,7 +34,7 @@ Draft::Draft(PageCopy& copy, VacuumProgress& vacuum)
       copy_digest_(digest_),
       repaired_digest_(copy.has_left_log() ? std::optional(digest_) : std::nullopt),
       pages_(layout_.pages),
-      pages_with_shelf_(pages_) {}
+      released_end_(pages_) {}
 
 bool Draft::is_in_file(Slot slot) const {
   return store_.is_in_file(std::uint64_t{slot} * layout_.page_bytes);
@@ -57,8 +57,8 @@ std::uint64_t Draft::sealed_checksum(PageNumber page) const {
   return found == sealed_.end() ? copy_.checksums().of(page) : found->second.checksum;
 }
 
-void Draft::read_shelved(PageNumber page, std::string& bytes) {
-  if (const auto found = shelf_.find(page); found != shelf_.end())
+void Draft::read_released(PageNumber page, std::string& bytes) {
+  if (const auto found = released_.find(page); found != released_.end())
     return load(page, found->second.slot, found->second.checksum, bytes);
   if (page <= layout_.pages) return read_sealed(page, bytes);
   bytes.assign(layout_.page_bytes, '\0');
@@ -66,7 +66,7 @@ void Draft::read_shelved(PageNumber page, std::string& bytes) {
 
 void Draft::read(PageNumber page, std::string& bytes) {
   const auto found = open_.find(page);
-  if (found == open_.end()) return read_shelved(page, bytes);
+  if (found == open_.end()) return read_released(page, bytes);
   load(page, found->second.slot, found->second.checksum, bytes);
 }
 
@@ -116,42 +116,41 @@ void Draft::free(Slot slot) {
 
 void Draft::discard_open() {
   truncate(0);
-  pages_ = pages_with_shelf_;
+  pages_ = released_end_;
 }
 
 bool Draft::has_new_schema() {
   if (!open_.contains(1)) return false;
-  read_shelved(1, before_);
+  read_released(1, before_);
   read(1, after_);
   return format::field_at(before_, format::kSchemaCookieField) !=
          format::field_at(after_, format::kSchemaCookieField);
 }
 
-void Draft::shelve() {
+void Draft::release_early() {
   if (open_.contains(1)) read(1, before_);
-  truncate(open_.contains(1) ? format::field_at(before_, format::kPageCountField)
-                             : pages_with_shelf_);
-  pages_with_shelf_ = pages_;
-  cut(shelf_, pages_);
-  if (shelf_.empty()) return shelf_.swap(open_);
-  shelf_.merge(open_);
-  // These pages were on the shelf already.
-  for (auto& [page, newer] : open_) std::swap(shelf_.at(page), newer);
+  truncate(open_.contains(1) ? format::field_at(before_, format::kPageCountField) : released_end_);
+  released_end_ = pages_;
+  cut(released_, pages_);
+  if (released_.empty()) return released_.swap(open_);
+  released_.merge(open_);
+  // These pages were in the released batch already.
+  for (auto& [page, newer] : open_) std::swap(released_.at(page), newer);
   cut(open_, 0);
 }
 
 void Draft::begin_sealing(PageNumber own_page, std::uint32_t sqlite_version, BatchSummary summary) {
   if (own_page == 0) own_page = layout_.own_page;
   // SQLite may leave any bytes in the unused part of an empty page.
-  if (own_page != layout_.own_page || shelf_.contains(own_page))
-    put(shelf_, own_page, empty_leaf(layout_));
+  if (own_page != layout_.own_page || released_.contains(own_page))
+    put(released_, own_page, empty_leaf(layout_));
   // SQLite may grow the file without writing every new page.
-  for (PageNumber page = layout_.pages + 1; page <= pages_with_shelf_; ++page) {
-    if (!shelf_.contains(page)) put(shelf_, page, std::string(layout_.page_bytes, '\0'));
+  for (PageNumber page = layout_.pages + 1; page <= released_end_; ++page) {
+    if (!released_.contains(page)) put(released_, page, std::string(layout_.page_bytes, '\0'));
   }
   summary.follows_repair = repaired_digest_ == digest_;
   sealing_ = {.head = {.digest_before = digest_,
-                       .pages = pages_with_shelf_,
+                       .pages = released_end_,
                        .own_page = own_page,
                        .sqlite_version = sqlite_version},
               .summary = std::move(summary),
@@ -161,8 +160,8 @@ void Draft::begin_sealing(PageNumber own_page, std::uint32_t sqlite_version, Bat
 
 void Draft::seal_next_page() {
   count_step();
-  const auto [page, open] = *shelf_.begin();
-  shelf_.erase(shelf_.begin());
+  const auto [page, open] = *released_.begin();
+  released_.erase(released_.begin());
   load(page, open.slot, open.checksum, after_);
   before_.clear();
   if (page <= layout_.pages) read_sealed(page, before_);
@@ -177,7 +176,7 @@ void Draft::seal_next_page() {
 }
 
 void Draft::finish_sealing() {
-  for (PageNumber page = layout_.pages; page > pages_with_shelf_; --page) {
+  for (PageNumber page = layout_.pages; page > released_end_; --page) {
     digest_ -= sealed_checksum(page);
     if (const auto gone = sealed_.extract(page)) free(gone.mapped().slot);
   }
@@ -197,13 +196,13 @@ ChangesPart Draft::take(std::size_t max_bytes, std::string_view history, bool ha
   };
   const std::size_t pages_before = sealing_->batch.pages.size();
   // New pages go into the part nearly whole. A sixteenth more leaves room for the rest.
-  const std::size_t new_pages = pages_with_shelf_ - std::min(pages_with_shelf_, layout_.pages);
+  const std::size_t new_pages = released_end_ - std::min(released_end_, layout_.pages);
   const std::size_t new_bytes =
-      std::min(max_bytes, std::min(new_pages, shelf_.size()) * layout_.page_bytes);
+      std::min(max_bytes, std::min(new_pages, released_.size()) * layout_.page_bytes);
   changes_.reserve(new_bytes + new_bytes / 16);
-  while (!shelf_.empty() && has_room()) seal_next_page();
+  while (!released_.empty() && has_room()) seal_next_page();
   sealing_->has_changes |= !history.empty();
-  ChangesPart part{.is_last = shelf_.empty() && !has_more_history};
+  ChangesPart part{.is_last = released_.empty() && !has_more_history};
   part.written_bytes =
       (sealing_->batch.pages.size() - pages_before) * layout_.page_bytes + history.size();
   if (part.is_last) finish_sealing();

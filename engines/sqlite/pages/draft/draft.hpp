@@ -1,6 +1,6 @@
 // The pages that a leader's SQL runs on: those of its copy, under those of the sealed batches that
-// the copy does not have yet, under those of the shelf, under those of the open batch. Turns the
-// shelf into changes.
+// the copy does not have yet, under those of the released batch, under those of the open batch.
+// Turns the released batch into changes.
 //
 // Threads: the engine's. Everything here throws SQLite::Exception, with SQLITE_CORRUPT if a page
 // does not match its checksum.
@@ -49,12 +49,12 @@ class Draft {
   // Whether the open batch has changed the schema.
   bool has_new_schema();
 
-  // Moves the open batch, all of whose transactions must be committed, to the shelf.
-  void shelve();
-  std::size_t shelved_pages() const { return shelf_.size(); }
+  // Moves the open batch, all of whose transactions must be committed, to the released batch.
+  void release_early();
+  std::size_t released_pages() const { return released_.size(); }
 
-  // Begins to seal the shelf; the open batch stays. `own_page` is where _cluster_meta is on the
-  // shelf, or 0 if it has not moved or there is none.
+  // Begins to seal the released batch; the open batch stays. `own_page` is where _cluster_meta is
+  // in the released batch, or 0 if it has not moved or there is none.
   void begin_sealing(PageNumber own_page, std::uint32_t sqlite_version, BatchSummary summary);
   bool is_sealing() const { return sealing_.has_value(); }
   // Returns the next part of its changes, which also carries this history. Pages follow the last of
@@ -95,7 +95,7 @@ class Draft {
   bool is_in_file(Slot slot) const;
   void load(PageNumber page, Slot slot, std::uint64_t checksum, std::string& bytes);
   void read_sealed(PageNumber page, std::string& bytes);
-  void read_shelved(PageNumber page, std::string& bytes);
+  void read_released(PageNumber page, std::string& bytes);
   void put(Layer& layer, PageNumber page, std::string_view bytes);
   void cut(Layer& layer, PageNumber pages);
   void seal_next_page();
@@ -118,8 +118,8 @@ class Draft {
   PageNumber pages_;
   Layer open_;
   // The size of the file without the open batch.
-  PageNumber pages_with_shelf_;
-  Layer shelf_;
+  PageNumber released_end_;
+  Layer released_;
   std::unordered_map<PageNumber, SealedPage> sealed_;
   std::deque<SealedBatch> batches_;
   std::uint64_t last_batch_ = 0;

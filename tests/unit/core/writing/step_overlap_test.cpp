@@ -156,12 +156,12 @@ TEST_CASE("an error and a rollback wait until what they rest on is decided") {
 bool acknowledges_lost_row(std::optional<Rule> broken) {
   WaitingSenders all(1, broken);
   all.senders[0].release();
-  // The first one is in flight, so the second stays on the shelf.
+  // The first one is in flight, so the second stays in the released batch.
   all.senders.emplace_back(all.pair, 2).replay_and_commit();
   StepSender& writer = all.senders.emplace_back(all.pair, 3);
   writer.remember("INSERT INTO t (id) VALUES (1)", {.rows_affected = 1, .last_insert_id = 1});
   const NodePair::Answer& committed = writer.replay_and_commit();
-  REQUIRE(all.pair.draft->shelved() == 1);
+  REQUIRE(all.pair.draft->released() == 1);
   all.pair.draft->drop_draft();
   all.senders.emplace_back(all.pair, 4).replay_and_commit();
   all.decide_all();
@@ -170,7 +170,8 @@ bool acknowledges_lost_row(std::optional<Rule> broken) {
   return all.pair.rows() == 0;
 }
 
-TEST_CASE("a transaction is not acknowledged if the engine has dropped it from the shelf") {
+TEST_CASE(
+    "a transaction is not acknowledged if the engine has dropped it from the released batch") {
   CHECK_FALSE(acknowledges_lost_row(std::nullopt));
   CHECK(acknowledges_lost_row(Rule::notice_lost_shelf));
 }
