@@ -1,5 +1,5 @@
 // The history of rows as it is stored and sent: what the transactions of one log entry have done to
-// the tables that have a history, cut into blocks (docs/internals/formats.md). Each block can be
+// the tables that have a history, cut into blocks. Each block can be
 // read without the others. A transaction may span several, and is complete at its `commit` record.
 #pragma once
 

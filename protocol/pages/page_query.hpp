@@ -1,6 +1,6 @@
 // Reads pages, their checksums, and which of them have changed. The request travels as a Query and
 // the reply as a QueryResult, so consistency and forwarding work as for any read. It requires the
-// permission to read all tables. docs/internals/formats.md has the encoding.
+// permission to read all tables.
 #pragma once
 
 #include <cstdint>

@@ -1,6 +1,5 @@
 // What a mount sends to write. Each PageStep is a command (core/commands/page_command.hpp), and
 // travels as a step of a transaction (write_lock_steps.hpp). It requires an admin of the database.
-// docs/internals/formats.md has the encoding.
 //
 // The lock only decides who waits. What commits is decided by the epoch, the owner and the digest.
 #pragma once

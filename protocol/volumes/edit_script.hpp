@@ -1,6 +1,6 @@
 // Describes new bytes of a block by bytes that the volume already has. A script is a series of
 // splices. Each replaces one range, with literals and with copies from a source of the same size
-// in any file (docs/internals/formats.md).
+// in any file.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-"""A client for /v1/pages that does a mount's work without FUSE. docs/internals/formats.md has the encodings."""
+"""A client for /v1/pages that does a mount's work without FUSE. protocol/pages has the encodings."""
 
 import contextlib
 import ctypes

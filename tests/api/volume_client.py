@@ -1,4 +1,4 @@
-"""A client for /v1/volume that does a host's work without FUSE. docs/internals/formats.md has the encodings."""
+"""A client for /v1/volume that does a host's work without FUSE. protocol/volumes has the encodings."""
 
 import dataclasses
 import secrets

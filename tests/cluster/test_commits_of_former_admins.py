@@ -9,7 +9,7 @@ import pytest
 from processes import PATIENCE_S, PATIENT, wait_until
 from test_users import create_admin
 
-# docs/internals/formats.md has the encodings.
+# protocol/pages and protocol/volumes have the encodings.
 CREATE_VOLUME = b"\0\0"
 SEQUENCES = itertools.count(1)
 
