@@ -13,7 +13,7 @@ MANUAL = sorted(page for page in DOCS.rglob("*.md") if "node_modules" not in pag
 PAGES = sorted([*ROOT.glob("*.md"), *ROOT.glob("clients/*/README.md"), *MANUAL])
 NARRATIVE = [page for page in MANUAL if page.parent.name in ("start", "concepts", "guides", "operating")]
 MAX_README_LINES = 110
-MAX_MANUAL_WORDS = 93_400
+MAX_MANUAL_WORDS = 90_000
 MAX_ARCHITECTURE_WORDS = 1_500
 MAX_NARRATIVE_WORDS = 42_000
 # About 900, with room for a correction.
