@@ -33,8 +33,8 @@ constexpr const char* kCancelled = "The request was cancelled.";
 
 // These are the refusals whose detail says that the change may have been applied.
 bool is_unknown_to_server(const JsonTree& problem) {
-  return problem.is_object() && problem.value("outcome", JsonTree()) == "unknown" &&
-         problem.value("code", JsonTree()) == "deadline_exceeded";
+  return json_text(problem, "outcome") == "unknown" &&
+         json_text(problem, "code") == "deadline_exceeded";
 }
 
 // A proxy may respond with a success of its own, whatever has become of the request.

@@ -26,8 +26,7 @@ bool leaves_database_open(std::string_view path) {
 
 Error error_in(const FetchedResponse& response, const std::string& url) {
   const JsonTree problem = JsonTree::parse(response.body, nullptr, false);
-  if (!problem.is_object() || !problem.value("detail", JsonTree()).is_string() ||
-      !problem.value("code", JsonTree()).is_string()) {
+  if (!json_field(problem, "detail").is_string() || !json_field(problem, "code").is_string()) {
     // A proxy may have passed the request on.
     return {.code = response.status / 100 == 5 ? ErrorCode::node_unavailable : ErrorCode::io_error,
             .message = url + " responded with status " + std::to_string(response.status) + ".",

@@ -5,13 +5,6 @@
 #include "protocol/databases/database_names.hpp"
 
 namespace quorate {
-namespace {
-
-std::unexpected<Error> no_description() {
-  return fail(ErrorCode::io_error, "The response does not describe a database.");
-}
-
-}  // namespace
 
 std::string path_of_database(const std::string& name) {
   return "/v1/databases/" + url_encoded(name);
@@ -19,24 +12,16 @@ std::string path_of_database(const std::string& name) {
 
 Result<ListedDatabase> described_database(const Result<JsonTree>& response) {
   if (!response) return fail(response);
-  if (!response->is_object()) return no_description();
-  const auto text = [&response](const char* field) {
-    const JsonTree value = response->value(field, JsonTree());
-    return value.is_string() ? value.get<std::string>() : "";
-  };
-  const auto number = [&response](const char* field) -> std::optional<std::uint64_t> {
-    const JsonTree value = response->value(field, JsonTree());
-    if (!value.is_number_unsigned()) return std::nullopt;
-    return value.get<std::uint64_t>();
-  };
-  if (!check_database_name(text("name"))) return no_description();
-  return ListedDatabase{.name = text("name"),
-                        .id = text("id"),
-                        .bytes = number("bytes").value_or(0),
-                        .max_bytes = number("max_bytes"),
-                        .created_at = text("created_at"),
-                        .is_volume = response->value("is_volume", JsonTree()) == true,
-                        .disk_bytes = number("disk_bytes")};
+  const JsonTree& json = *response;
+  if (!check_database_name(json_text(json, "name")))
+    return fail(ErrorCode::io_error, "The response does not describe a database.");
+  return ListedDatabase{.name = json_text(json, "name"),
+                        .id = json_text(json, "id"),
+                        .bytes = json_count(json, "bytes").value_or(0),
+                        .max_bytes = json_count(json, "max_bytes"),
+                        .created_at = json_text(json, "created_at"),
+                        .is_volume = json_field(json, "is_volume") == true,
+                        .disk_bytes = json_count(json, "disk_bytes")};
 }
 
 Result<std::vector<ListedDatabase>> list_databases(ApiClient& server) {
@@ -51,7 +36,8 @@ Result<std::vector<ListedDatabase>> list_databases(
     const Result<JsonTree> page = get("/v1/databases?limit=" + std::to_string(kMaxDatabasesInPage) +
                                       (after.empty() ? "" : "&after=" + url_encoded(after)));
     if (!page) return fail(page);
-    if (!page->contains("databases")) return no_description();
+    if (!page->contains("databases"))
+      return fail(ErrorCode::io_error, "The response is not a list of databases.");
     for (const JsonTree& each : page->at("databases")) {
       Result<ListedDatabase> database = described_database(each);
       if (!database) return fail(database);

@@ -14,10 +14,6 @@ bool is_loopback_url(const std::string& url) {
   return url.contains("://127.") || url.contains("://[::1]") || url.contains("localhost");
 }
 
-std::string text_or_nothing(const JsonTree& object, const char* name) {
-  return object.contains(name) && object[name].is_string() ? object[name].get<std::string>() : "";
-}
-
 }  // namespace
 
 bool MemberBook::is_given(const std::string& url) const {
@@ -63,9 +59,9 @@ bool MemberBook::may_learn(const std::string& url) const {
 
 std::string MemberBook::learn(const std::string& identity, const JsonTree& cluster) {
   if (identity.empty() || !cluster.contains("nodes") ||
-      identity.substr(0, identity.rfind('/')) != text_or_nothing(cluster, "cluster_id"))
+      identity.substr(0, identity.rfind('/')) != json_text(cluster, "cluster_id"))
     return {};
-  const std::string leader = text_or_nothing(cluster, "leader");
+  const std::string leader = json_text(cluster, "leader");
   const std::lock_guard lock(mutex_);
   if (std::exchange(known_.identity, identity) != identity) {
     known_.urls.clear();
@@ -73,12 +69,12 @@ std::string MemberBook::learn(const std::string& identity, const JsonTree& clust
   }
   is_confirmed_ = true;
   // A node that is cut off may have a former membership, so it can only add to what is known.
-  const bool is_current = !leader.empty() && text_or_nothing(cluster, "source") == leader;
+  const bool is_current = !leader.empty() && json_text(cluster, "source") == leader;
   std::map<std::string, std::string> urls;
   if (!is_current) urls = known_.urls;
   for (const JsonTree& node : cluster["nodes"]) {
-    const std::string id = text_or_nothing(node, "id");
-    std::string url = text_or_nothing(node, "url");
+    const std::string id = json_text(node, "id");
+    std::string url = json_text(node, "url");
     if (url.empty() && known_.urls.contains(id)) url = known_.urls[id];
     is_direct_ |= is_given(url);
     if (may_learn(url) && urls.size() < kMaxKnownMembers) urls.emplace(id, std::move(url));

@@ -13,18 +13,11 @@ ErrorCode code_of(const JsonTree& problem, long status) {
 }
 
 void copy_particulars(const JsonTree& problem, Error& error) {
-  const auto number = [&problem](const char* name) -> std::optional<std::size_t> {
-    if (!problem.value(name, JsonTree()).is_number_unsigned()) return std::nullopt;
-    return problem[name].get<std::size_t>();
-  };
-  const auto text = [&problem](const char* name) {
-    return problem.value(name, JsonTree()).is_string() ? problem[name].get<std::string>() : "";
-  };
-  error.params_index = number("params_index");
-  error.line = number("line");
-  error.reason = error_reason_named(text("reason"));
-  if (!text("constraint").empty())
-    error.constraint = FailedConstraint{.kind = text("constraint"), .table = text("table")};
+  error.params_index = json_count(problem, "params_index");
+  error.line = json_count(problem, "line");
+  error.reason = error_reason_named(json_text(problem, "reason"));
+  if (const std::string kind = json_text(problem, "constraint"); !kind.empty())
+    error.constraint = FailedConstraint{.kind = kind, .table = json_text(problem, "table")};
 }
 
 }  // namespace quorate

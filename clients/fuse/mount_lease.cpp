@@ -25,8 +25,7 @@ constexpr Millis kQuietOutage{2'500};
 constexpr int kMarginShare = 16;
 
 bool is_of_leader(const std::string& response) {
-  const JsonTree json = JsonTree::parse(response, nullptr, false);
-  return json.is_object() && json.value("is_leader", JsonTree()) == true;
+  return json_field(JsonTree::parse(response, nullptr, false), "is_leader") == true;
 }
 
 // It may quote another program's output, and a report that the leader refuses would end the lease.

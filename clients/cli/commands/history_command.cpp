@@ -134,8 +134,7 @@ int list_history(HistoryFlags& flags) {
       std::cout << timeline_line(entry) << "\n";
       ++shown;
     }
-    const JsonTree next = page->value("next_before", JsonTree());
-    flags.before = next.is_string() ? next.get<std::string>() : "";
+    flags.before = json_text(*page, "next_before");
   } while (shown < flags.limit && !flags.before.empty());
   if (shown == 0) std::cerr << "quorate: No transactions found.\n";
   if (!flags.before.empty())

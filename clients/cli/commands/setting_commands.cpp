@@ -27,11 +27,7 @@ struct SettingFlags : ServerFlags {
 
 // Returns the cluster's value, or else the default, or else an empty text.
 std::string setting_value(const JsonTree& setting) {
-  for (const char* const field : {"value", "default"}) {
-    if (const JsonTree value = setting.value(field, JsonTree()); value.is_string())
-      return value.get<std::string>();
-  }
-  return {};
+  return json_text(setting, json_field(setting, "value").is_string() ? "value" : "default");
 }
 
 std::string setting_on_one_line(std::string value) {

@@ -11,8 +11,7 @@ namespace {
 constexpr std::size_t kMaxJournalBytes = 16UL * 1024 * 1024;
 
 bool is_journal_entry(const JsonTree& entry) {
-  return entry.contains("tag") && entry["tag"].is_string() && entry.contains("when") &&
-         entry["when"].is_number_unsigned();
+  return json_field(entry, "tag").is_string() && json_count(entry, "when");
 }
 
 }  // namespace

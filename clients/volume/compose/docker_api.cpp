@@ -11,22 +11,6 @@ constexpr std::string_view kUnixScheme = "unix://";
 
 }  // namespace
 
-const JsonTree& json_field(const JsonTree& object, const char* name) {
-  static const JsonTree missing;
-  const auto found = object.find(name);
-  return found == object.end() ? missing : *found;
-}
-
-std::string json_text(const JsonTree& object, const char* name) {
-  const JsonTree& field = json_field(object, name);
-  return field.is_string() ? field.get<std::string>() : "";
-}
-
-std::int64_t json_number(const JsonTree& object, const char* name, std::int64_t otherwise) {
-  const JsonTree& field = json_field(object, name);
-  return field.is_number_integer() ? field.get<std::int64_t>() : otherwise;
-}
-
 std::string docker_address() {
   const char* const given = std::getenv("DOCKER_HOST");
   return given != nullptr && *given != '\0' ? given : "unix:///var/run/docker.sock";

@@ -16,11 +16,6 @@ namespace quorate::volume {
 
 inline constexpr std::chrono::seconds kDockerPatience{5};
 
-// Docker omits a field, or makes it null, where it has nothing to say. So these never fail.
-const JsonTree& json_field(const JsonTree& object, const char* name);
-std::string json_text(const JsonTree& object, const char* name);
-std::int64_t json_number(const JsonTree& object, const char* name, std::int64_t otherwise = 0);
-
 struct DockerRequest {
   std::string method = "GET";
   std::string path;

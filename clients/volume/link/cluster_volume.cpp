@@ -75,9 +75,7 @@ std::string ask_cluster_id(const ClusterClient& cluster) {
   const Result<std::string> response =
       cluster.send({.method = "GET", .path = kIdentityPath, .resending = Resending::safe},
                    std::chrono::steady_clock::now() + kIdentityTime);
-  const JsonTree identity = JsonTree::parse(response.value_or(""), nullptr, false);
-  const JsonTree id = identity.is_object() ? identity.value("cluster_id", JsonTree()) : JsonTree();
-  return id.is_string() ? id.get<std::string>() : "";
+  return json_text(JsonTree::parse(response.value_or(""), nullptr, false), "cluster_id");
 }
 
 Result<std::string> ClusterVolume::post(std::string_view route, std::string body,

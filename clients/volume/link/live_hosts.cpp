@@ -31,11 +31,9 @@ JsonTree try_to_describe(const ClusterClient& cluster, const VolumeAddress& volu
 }  // namespace
 
 LiveHosts live_hosts_in(const JsonTree& volume) {
-  if (!volume.is_object()) return {};
-  const JsonTree owner = volume.value("owner", JsonTree());
-  LiveHosts hosts{.owner = live_host_in(owner),
-                  .owner_id = owner.is_object() ? owner.value("id", "") : ""};
-  for (const JsonTree& each : volume.value("standbys", JsonTree::array())) {
+  const JsonTree& owner = json_field(volume, "owner");
+  LiveHosts hosts{.owner = live_host_in(owner), .owner_id = json_text(owner, "id")};
+  for (const JsonTree& each : json_field(volume, "standbys")) {
     if (std::optional<LiveHost> standby = live_host_in(each))
       hosts.standbys.push_back(std::move(*standby));
   }
