@@ -28,27 +28,33 @@ Result<std::vector<ListedDatabase>> list_databases(ApiClient& server) {
   return list_databases([&server](const std::string& path) { return server.send("GET", path); });
 }
 
-Result<std::vector<ListedDatabase>> list_databases(
-    const std::function<Result<JsonTree>(const std::string&)>& get) {
+Result<std::vector<ListedDatabase>> list_databases(const GetJson& get) {
+  const Result<JsonTree> listed = read_all_pages(
+      get, "/v1/databases?limit=" + std::to_string(kMaxDatabasesInPage), "databases");
+  if (!listed) return fail(listed);
   std::vector<ListedDatabase> all;
-  std::string after;
-  while (true) {
-    const Result<JsonTree> page = get("/v1/databases?limit=" + std::to_string(kMaxDatabasesInPage) +
-                                      (after.empty() ? "" : "&after=" + url_encoded(after)));
-    if (!page) return fail(page);
-    if (!page->contains("databases"))
-      return fail(ErrorCode::io_error, "The response is not a list of databases.");
-    for (const JsonTree& each : page->at("databases")) {
-      Result<ListedDatabase> database = described_database(each);
-      if (!database) return fail(database);
-      all.push_back(std::move(*database));
-    }
-    const JsonTree next = page->value("next", JsonTree());
-    if (!next.is_string()) return all;
+  for (const JsonTree& each : *listed) {
+    Result<ListedDatabase> database = described_database(each);
+    if (!database) return fail(database);
+    all.push_back(std::move(*database));
+  }
+  return all;
+}
+
+Result<JsonTree> read_all_pages(const GetJson& get, const std::string& path, const char* list) {
+  JsonTree all = JsonTree::array();
+  const std::string next_path = path + (path.contains('?') ? "&after=" : "?after=");
+  for (std::string after;;) {
+    const Result<JsonTree> page = get(after.empty() ? path : next_path + url_encoded(after));
+    if (!page) return page;
+    if (!page->contains(list))
+      return fail(ErrorCode::io_error, std::string("The response is not a list of ") + list + ".");
+    for (const JsonTree& each : page->at(list)) all.push_back(each);
+    if (!json_field(*page, "next").is_string()) return all;
     // A proxy that drops the query would make this endless.
-    if (next.get<std::string>() <= after)
+    if (json_text(*page, "next") <= after)
       return fail(ErrorCode::io_error, "The server has sent the same page twice.");
-    after = next.get<std::string>();
+    after = json_text(*page, "next");
   }
 }
 

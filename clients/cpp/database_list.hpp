@@ -33,7 +33,9 @@ Result<ListedDatabase> described_database(const Result<JsonTree>& response);
 // Returns all that the user may see, by name. Errors: those of ApiClient::send().
 Result<std::vector<ListedDatabase>> list_databases(ApiClient& server);
 // The same, with a function that returns the JSON at a path.
-Result<std::vector<ListedDatabase>> list_databases(
-    const std::function<Result<JsonTree>(const std::string&)>& get);
+using GetJson = std::function<Result<JsonTree>(const std::string&)>;
+Result<std::vector<ListedDatabase>> list_databases(const GetJson& get);
+// Returns the entries of the field `list` in all pages of a listing.
+Result<JsonTree> read_all_pages(const GetJson& get, const std::string& path, const char* list);
 
 }  // namespace quorate

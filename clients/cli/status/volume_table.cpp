@@ -67,21 +67,9 @@ std::string application_text(const JsonTree& owner) {
 }  // namespace
 
 Result<JsonTree> list_volumes(ApiClient& server) {
-  JsonTree all = JsonTree::array();
-  for (std::string after;;) {
-    const Result<JsonTree> page =
-        server.send("GET", "/v1/volumes" + (after.empty() ? "" : "?after=" + url_encoded(after)));
-    if (!page && page.error().code == ErrorCode::not_permitted) return list_granted_volumes(server);
-    if (!page) return fail(page);
-    if (!page->contains("volumes"))
-      return fail(ErrorCode::io_error, "The response is not a list of volumes.");
-    for (const JsonTree& each : page->at("volumes")) all.push_back(each);
-    const JsonTree next = page->value("next", JsonTree());
-    if (!next.is_string()) return all;
-    if (next.get<std::string>() <= after)
-      return fail(ErrorCode::io_error, "The server has sent the same page twice.");
-    after = next.get<std::string>();
-  }
+  const auto get = [&server](const std::string& path) { return server.send("GET", path); };
+  const Result<JsonTree> all = read_all_pages(get, "/v1/volumes", "volumes");
+  return !all && all.error().code == ErrorCode::not_permitted ? list_granted_volumes(server) : all;
 }
 
 bool are_volumes_serving(const JsonTree& volumes) {
