@@ -4,6 +4,8 @@
 #include <thread>
 #include <utility>
 
+#include "base/text/line_ends.hpp"
+
 namespace quorate {
 namespace {
 
@@ -83,13 +85,8 @@ class ChangeReader {
   }
 
   bool add(std::string_view bytes) {
-    for (std::size_t end = 0; (end = bytes.find('\n')) != std::string_view::npos;) {
-      line_ += bytes.substr(0, end);
-      bytes.remove_prefix(end + 1);
-      if (!add_line(std::exchange(line_, {}))) return false;
-    }
-    line_ += bytes;
-    return line_.size() <= kMaxEventBytes;
+    const auto take = [this](std::string& line) { return add_line(std::move(line)); };
+    return feed_lines(line_, bytes, take) && line_.size() <= kMaxEventBytes;
   }
 
   bool add_line(std::string line) {

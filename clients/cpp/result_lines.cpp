@@ -1,5 +1,7 @@
 #include "clients/cpp/result_lines.hpp"
 
+#include "base/text/line_ends.hpp"
+
 namespace quorate {
 namespace {
 
@@ -9,14 +11,8 @@ constexpr std::size_t kMaxResultLineBytes = 2'000'000'000;
 }  // namespace
 
 bool ResultLines::add(std::string_view bytes) {
-  for (std::size_t end = 0; (end = bytes.find('\n')) != std::string_view::npos;) {
-    rest_ += bytes.substr(0, end);
-    bytes.remove_prefix(end + 1);
-    if (!add_line(rest_)) return false;
-    rest_.clear();
-  }
-  rest_ += bytes;
-  return rest_.size() <= kMaxResultLineBytes;
+  return feed_lines(rest_, bytes, [this](std::string_view line) { return add_line(line); }) &&
+         rest_.size() <= kMaxResultLineBytes;
 }
 
 bool ResultLines::add_line(std::string_view text) {
