@@ -1,18 +1,20 @@
 // Where clients keep what they can fetch again.
 #pragma once
 
-#include <cstdlib>
 #include <filesystem>
+
+#include "base/util/error.hpp"
 
 namespace quorate {
 
 // Returns Quorate's directory in the user's cache, which may not exist. It is empty without HOME.
-inline std::filesystem::path user_cache_directory() {
-  if (const char* const cache = std::getenv("XDG_CACHE_HOME"); cache != nullptr && *cache != '\0')
-    return std::filesystem::path(cache) / "quorate";
-  if (const char* const home = std::getenv("HOME"); home != nullptr && *home != '\0')
-    return std::filesystem::path(home) / ".cache" / "quorate";
-  return {};
-}
+std::filesystem::path user_cache_directory();
+
+// Creates the cache of a mount or a host, and returns its absolute path. If `given` is empty, it is
+// in the directory `kind` of the user's cache, and named after `mounted`. Error: io_error.
+Result<std::filesystem::path> make_cache_directory(const std::filesystem::path& given,
+                                                   const char* kind,
+                                                   const std::filesystem::path& mounted);
+std::unexpected<Error> refuse_cache(const std::filesystem::path& path, const std::string& cause);
 
 }  // namespace quorate

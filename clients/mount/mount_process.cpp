@@ -8,13 +8,14 @@
 #include <thread>
 #include <utility>
 
+#include "base/files/disk.hpp"
 #include "base/process/logging.hpp"
 #include "base/process/service_manager.hpp"
 #include "base/util/error_reason.hpp"
 #include "clients/child/leased_command.hpp"
 #include "clients/cpp/client_command.hpp"
+#include "clients/cpp/user_cache.hpp"
 #include "clients/mount/fuse_mount.hpp"
-#include "clients/mount/mount_cache.hpp"
 
 namespace quorate::mount {
 namespace {
@@ -22,6 +23,18 @@ namespace {
 constexpr fuse::Millis kWatchPause{20};
 constexpr std::chrono::seconds kPrefetchPause{1};
 constexpr std::chrono::seconds kStopTime{2};
+
+// Only one mount may use a cache at a time. Removes what an earlier one has staged.
+Result<std::shared_ptr<void>> lock_mount_cache(const std::filesystem::path& cache) {
+  Result<std::shared_ptr<void>> lock = system_disk().lock_directory(cache);
+  if (!lock)
+    return fail(lock.error().code,
+                lock.error().message + ". Each mount needs a --cache of its own.");
+  for (const std::string& name : system_disk().list(cache).value_or(std::vector<std::string>())) {
+    if (name.ends_with(".staged")) std::ignore = system_disk().remove(cache / name);
+  }
+  return lock;
+}
 
 class MountProcess {
  public:
@@ -234,14 +247,16 @@ void run_mount(ApiClient& server, MountOptions options) {
   };
   const Result<std::filesystem::path> directory = prepare_empty_mount_point(options.directory);
   exit_unless(directory);
-  const Result<MountCache> cache = MountCache::open(options.cache, *directory);
+  const auto cache = make_cache_directory(options.cache, "mounts", *directory);
   exit_unless(cache);
+  const Result<std::shared_ptr<void>> lock = lock_mount_cache(*cache);
+  exit_unless(lock);
   const Result<std::shared_ptr<ClusterNodes>> nodes = server.nodes();
   exit_unless(nodes);
-  (*nodes)->members().keep_in(cache->path / "members", false);
+  (*nodes)->members().keep_in(*cache / "members", false);
   exit_unless(server.send("GET", "/v1/databases?limit=1"));
   options.directory = *directory;
-  options.cache = cache->path;
+  options.cache = *cache;
   MountProcess process(server, std::move(options), manager);
   exit_at_once(process.run());
 }

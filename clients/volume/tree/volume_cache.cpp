@@ -5,23 +5,12 @@
 
 #include "base/files/disk.hpp"
 #include "base/files/file.hpp"
-#include "base/util/digest.hpp"
 #include "clients/cpp/user_cache.hpp"
-#include "protocol/databases/database_names.hpp"
 
 namespace quorate::volume {
 namespace {
 
 namespace fs = std::filesystem;
-
-std::unexpected<Error> refuse_cache(const fs::path& path, const std::string& cause) {
-  return fail(ErrorCode::io_error, "Cannot use the cache " + path.string() + ": " + cause +
-                                       ". Name another one with --cache.");
-}
-
-bool is_path_within(const fs::path& path, const fs::path& directory) {
-  return std::ranges::mismatch(directory, path).in1 == directory.end();
-}
 
 Result<void> mark_as_cache(const VolumeCache& cache) {
   std::error_code error;
@@ -41,27 +30,18 @@ Result<void> mark_as_cache(const VolumeCache& cache) {
 }  // namespace
 
 Result<VolumeCache> VolumeCache::open(const fs::path& given, const fs::path& mounted) {
-  fs::path chosen = given.empty() ? user_cache_directory() : given;
-  if (chosen.empty())
-    return fail(ErrorCode::io_error, "HOME is not set. Name a directory with --cache.");
-  if (given.empty())
-    chosen = chosen / "volumes" / database_id_text(digest_of(mounted.string()).low);
-
-  std::error_code error;
-  VolumeCache cache{.path = fs::weakly_canonical(fs::absolute(chosen, error), error), .lock = {}};
-  if (error) return refuse_cache(chosen, error.message());
-  if (is_path_within(cache.path, mounted))
-    return refuse_cache(cache.path, "it is inside the volume's directory");
-  if (is_path_within(mounted, cache.files()))
+  const Result<fs::path> path = make_cache_directory(given, "volumes", mounted);
+  if (!path) return fail(path);
+  VolumeCache cache{.path = *path, .lock = {}};
+  if (const fs::path files = cache.files();
+      std::ranges::mismatch(files, mounted).in1 == files.end())
     return refuse_cache(cache.path, "the volume's directory is inside it");
-  if (fs::create_directories(cache.path, error))
-    fs::permissions(cache.path, fs::perms::owner_all, error);
-  if (error) return refuse_cache(cache.path, error.message());
   if (const Result<void> marked = mark_as_cache(cache); !marked) return fail(marked);
 
   Result<std::shared_ptr<void>> lock = system_disk().lock_directory(cache.path);
   if (!lock) return refuse_cache(cache.path, lock.error().message);
   cache.lock = std::move(*lock);
+  std::error_code error;
   fs::create_directory(cache.files(), error);
   if (!error) fs::permissions(cache.files(), fs::perms::owner_all, error);
   if (error) return refuse_cache(cache.path, error.message());
