@@ -1,7 +1,6 @@
 #include "clients/cli/shell/session/destructive_sql.hpp"
 
 #include "base/util/quoting.hpp"
-#include "clients/cli/shell/session/missing_where.hpp"
 
 namespace quorate {
 namespace {
@@ -85,7 +84,8 @@ std::optional<DestructiveSql> find_destruction(std::string_view sql, const SqlSc
                                                SqlDialect dialect) {
   using Kind = DestructiveSql::Kind;
   OuterTokens tokens(sql, dialect);
-  if (lacks_where(sql, scan, dialect)) {
+  const auto has = [&](const char* word) { return OuterTokens(sql, dialect).skip_to(word); };
+  if ((scan.verb == "DELETE" || scan.verb == "UPDATE") && !has("WHERE") && !has("LIMIT")) {
     if (scan.verb == "UPDATE") return DestructiveSql{.kind = Kind::update};
     tokens.skip_to("FROM");
     return DestructiveSql{.kind = Kind::delete_rows, .tables = tokens.take_tables()};
@@ -108,7 +108,7 @@ std::optional<DestructiveSql> find_destruction(std::string_view sql, const SqlSc
   } else {
     return std::nullopt;
   }
-  found.has_cascade = is_postgres && OuterTokens(sql, dialect).skip_to("CASCADE");
+  found.has_cascade = is_postgres && has("CASCADE");
   return found;
 }
 
