@@ -1,8 +1,6 @@
 #include "base/files/directory_lock.hpp"
 
-#include <fcntl.h>
 #include <sys/file.h>
-#include <unistd.h>
 
 #include <cerrno>
 #include <cstring>
@@ -18,9 +16,9 @@ Result<std::unique_ptr<DirectoryLock>> DirectoryLock::try_take(
   };
   const std::error_code error = create_durable_directories(directory);
   if (error) return failed(error.message());
-  const int file = ::open(path.c_str(), O_CREAT | O_RDWR | O_CLOEXEC, 0644);
+  std::unique_ptr<DirectoryLock> lock(new DirectoryLock(path));
+  const int file = lock->file_.descriptor();
   if (file < 0) return failed(std::strerror(errno));
-  std::unique_ptr<DirectoryLock> lock(new DirectoryLock(file));
   if (::flock(file, LOCK_EX | LOCK_NB) != 0) {
     if (errno == EWOULDBLOCK) return nullptr;
     return failed(std::strerror(errno));
@@ -29,10 +27,6 @@ Result<std::unique_ptr<DirectoryLock>> DirectoryLock::try_take(
   const bool written = ::ftruncate(file, 0) == 0 && ::write(file, text.data(), text.size()) >= 0;
   if (!written) return failed(std::strerror(errno));
   return lock;
-}
-
-DirectoryLock::~DirectoryLock() {
-  ::close(file_);
 }
 
 }  // namespace quorate

@@ -7,6 +7,7 @@
 #include <memory>
 #include <string>
 
+#include "base/files/file.hpp"
 #include "base/util/error.hpp"
 
 namespace quorate {
@@ -17,12 +18,10 @@ class DirectoryLock {
   // people to read. Returns null if another process holds it; does not wait. Errors: io_error.
   static Result<std::unique_ptr<DirectoryLock>> try_take(const std::filesystem::path& directory,
                                                          const std::string& holder);
-  ~DirectoryLock();
-  DirectoryLock(const DirectoryLock&) = delete;
 
  private:
-  explicit DirectoryLock(int file) : file_(file) {}
-  int file_;
+  explicit DirectoryLock(const std::filesystem::path& path) : file_(path, O_CREAT | O_RDWR) {}
+  const File file_;
 };
 
 }  // namespace quorate

@@ -8,6 +8,7 @@
 #include <string>
 #include <utility>
 
+#include "base/files/owned_descriptor.hpp"
 #include "base/util/error.hpp"
 
 namespace quorate {
@@ -17,18 +18,13 @@ class File {
  public:
   File(const std::filesystem::path& path, int flags)
       : descriptor_(::open(path.c_str(), flags | O_CLOEXEC, 0644)) {}
-  File(File&& other) noexcept : descriptor_(std::exchange(other.descriptor_, -1)) {}
-  File& operator=(File&&) = delete;
-  ~File() {
-    if (is_open()) ::close(descriptor_);
-  }
-  bool is_open() const { return descriptor_ >= 0; }
-  int descriptor() const { return descriptor_; }
+  bool is_open() const { return descriptor_.is_open(); }
+  int descriptor() const { return descriptor_.get(); }
   // Makes the file durable; for a directory, the names in it. If it returns false, errno says why.
-  bool sync() const { return is_open() && ::fsync(descriptor_) == 0; }
+  bool sync() const { return is_open() && ::fsync(descriptor()) == 0; }
 
  private:
-  int descriptor_;
+  OwnedDescriptor descriptor_;
 };
 
 // Appends the suffix to the last component of the path.

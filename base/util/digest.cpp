@@ -1,8 +1,8 @@
 #include "base/util/digest.hpp"
 
 #include <array>
-#include <charconv>
 
+#include "base/util/whole_number.hpp"
 #include "base/util/widest_xxh3.hpp"
 
 namespace quorate {
@@ -18,14 +18,10 @@ std::string to_string(const Digest& digest) {
 }
 
 Digest parse_digest(std::string_view text) {
-  Digest digest;
   if (text.size() != 32) return {};
-  const auto parse = [](std::string_view part, std::uint64_t& out) {
-    const auto [end, error] = std::from_chars(part.data(), part.data() + part.size(), out, 16);
-    return error == std::errc{} && end == part.data() + part.size();
-  };
-  if (!parse(text.substr(0, 16), digest.high) || !parse(text.substr(16), digest.low)) return {};
-  return digest;
+  const auto high = whole_number<std::uint64_t>(text.substr(0, 16), 16);
+  const auto low = whole_number<std::uint64_t>(text.substr(16), 16);
+  return high && low ? Digest{*high, *low} : Digest();
 }
 
 Digest digest_of(std::string_view bytes) {
