@@ -19,11 +19,7 @@ constexpr int kMaxKillRounds = 100;
 
 // Reading `stat` instead would block while the process closes a file of a paused mount in execve.
 std::string status_field(const std::filesystem::path& process, std::string_view field) {
-  std::ifstream status(process / "status");
-  for (std::string line; std::getline(status, line);) {
-    if (line.starts_with(field)) return line.substr(field.size());
-  }
-  return {};
+  return line_after(process / "status", field);
 }
 
 std::map<pid_t, std::vector<pid_t>> children_by_parent() {
@@ -41,6 +37,14 @@ std::map<pid_t, std::vector<pid_t>> children_by_parent() {
 }
 
 }  // namespace
+
+std::string line_after(const std::filesystem::path& file, std::string_view start) {
+  std::ifstream lines(file);
+  for (std::string line; std::getline(lines, line);) {
+    if (line.starts_with(start)) return line.substr(start.size());
+  }
+  return {};
+}
 
 std::vector<ThreadState> threads_of(pid_t process) {
   const std::string tasks = "/proc/" + std::to_string(process) + "/task";

@@ -6,10 +6,14 @@
 
 #include <sys/types.h>
 
+#include <filesystem>
 #include <set>
 #include <vector>
 
 namespace quorate::child {
+
+// Returns the rest of the file's first line that has this start, or an empty text.
+std::string line_after(const std::filesystem::path& file, std::string_view start);
 
 struct ThreadState {
   pid_t id = 0;

@@ -7,11 +7,11 @@
 #include <cerrno>
 #include <charconv>
 #include <cstring>
-#include <fstream>
 #include <string>
 #include <string_view>
 
 #include "base/files/file.hpp"
+#include "clients/child/process_tree.hpp"
 
 namespace quorate::fuse {
 
@@ -43,11 +43,7 @@ std::optional<dev_t> device_at(const std::filesystem::path& path) {
 
 bool is_quorate_mount(const std::filesystem::path& path) {
   const std::string start = std::to_string(kernel_mount_id(path)) + ' ';
-  std::ifstream mounts("/proc/self/mountinfo");
-  for (std::string line; std::getline(mounts, line);) {
-    if (line.starts_with(start)) return line.contains(" - fuse.quorate ");
-  }
-  return false;
+  return child::line_after("/proc/self/mountinfo", start).contains(" - fuse.quorate ");
 }
 
 }  // namespace quorate::fuse

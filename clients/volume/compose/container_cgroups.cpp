@@ -5,10 +5,10 @@
 #include <sys/vfs.h>
 
 #include <algorithm>
-#include <fstream>
 #include <vector>
 
 #include "base/files/file.hpp"
+#include "clients/child/process_tree.hpp"
 
 namespace quorate::volume {
 namespace {
@@ -22,14 +22,6 @@ bool write_to_cgroup(const std::filesystem::path& file, std::string_view text) {
          ::write(opened.descriptor(), text.data(), text.size()) == std::ssize(text);
 }
 
-bool has_cgroup_line(const std::filesystem::path& file, std::string_view wanted) {
-  std::ifstream lines(file);
-  for (std::string line; std::getline(lines, line);) {
-    if (line == wanted) return true;
-  }
-  return false;
-}
-
 // The driver systemd names it docker-ID.scope, and cgroupfs just ID.
 std::string container_of_cgroup(const std::filesystem::path& cgroup) {
   const std::string name = cgroup.stem();
@@ -38,12 +30,7 @@ std::string container_of_cgroup(const std::filesystem::path& cgroup) {
 
 // Empty if the process is gone.
 std::string cgroup_of_process(pid_t process) {
-  constexpr std::string_view kUnified = "0::";
-  std::ifstream lines("/proc/" + std::to_string(process) + "/cgroup");
-  for (std::string line; std::getline(lines, line);) {
-    if (line.starts_with(kUnified)) return line.substr(kUnified.size());
-  }
-  return {};
+  return child::line_after("/proc/" + std::to_string(process) + "/cgroup", "0::");
 }
 
 bool make_fence_cgroup() {
@@ -103,7 +90,7 @@ bool is_in_container(pid_t thread, const ContainerIds& containers) {
 
 bool has_processes(const ContainerIds& containers) {
   return std::ranges::any_of(find_cgroups(containers), [](const auto& each) {
-    return has_cgroup_line(each.second / "cgroup.events", "populated 1");
+    return child::line_after(each.second / "cgroup.events", "populated ") == "1";
   });
 }
 
@@ -115,7 +102,7 @@ void kill_containers(const ContainerIds& containers) {
 ContainerIds freeze_containers(const ContainerIds& containers) {
   ContainerIds frozen;
   for (const auto& [id, cgroup] : find_cgroups(containers)) {
-    if (has_cgroup_line(cgroup / "cgroup.freeze", "1")) continue;
+    if (child::line_after(cgroup / "cgroup.freeze", "") == "1") continue;
     if (write_to_cgroup(cgroup / "cgroup.freeze", "1")) {
       frozen.insert(id);
     } else {
