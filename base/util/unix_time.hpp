@@ -6,9 +6,12 @@
 
 namespace quorate {
 
+inline std::int64_t unix_ns() {
+  return std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count();
+}
+
 inline std::int64_t unix_ms() {
-  const auto now = std::chrono::system_clock::now().time_since_epoch();
-  return std::chrono::duration_cast<std::chrono::milliseconds>(now).count();
+  return unix_ns() / 1'000'000;
 }
 
 }  // namespace quorate

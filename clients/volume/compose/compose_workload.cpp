@@ -144,9 +144,7 @@ class ComposeWorkload final : public Workload {
   }
 
   Result<void> check_readiness(const std::stop_token& stop) EXCLUDES(mutex_) {
-    const Result<std::vector<ListedContainer>> listed = watch_->list();
-    const Result<std::vector<Container>> containers =
-        listed ? inspect_containers(*listed) : fail(listed);
+    const Result<std::vector<Container>> containers = inspect_containers(watch_->list());
     if (!containers) return fail(containers);
     // An owner must first note a container's policy.
     for (const Container& each : *containers) {

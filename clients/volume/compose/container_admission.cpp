@@ -40,8 +40,7 @@ void ContainerAdmission::expect(const ProjectDefinition& definition) {
 
 // The steps that may wait for the cluster come last.
 Result<std::vector<Container>> ContainerAdmission::survey() {
-  const Result<std::vector<ListedContainer>> listed = watch_.list();
-  Result<std::vector<Container>> containers = listed ? inspect_containers(*listed) : fail(listed);
+  Result<std::vector<Container>> containers = inspect_containers(watch_.list());
   if (!containers) return containers;
   objection_.clear();
   refuse_unfenced(*containers);

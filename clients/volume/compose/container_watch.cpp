@@ -7,6 +7,7 @@
 #include <ranges>
 #include <utility>
 
+#include "base/util/unix_time.hpp"
 #include "clients/cpp/api_client.hpp"
 #include "clients/volume/host/path_checks.hpp"
 
@@ -21,10 +22,6 @@ constexpr std::size_t kMaxEventBytes = 4UL * 1024 * 1024;
 constexpr const char* kEventFilter =
     R"({"type":["container","volume"],"event":["create","start","die","stop","kill","destroy",)"
     R"("update","health_status","pause","unpause"]})";
-
-std::int64_t unix_ns() {
-  return std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count();
-}
 
 std::string docker_time(std::int64_t time_ns) {
   return fmt::format("{}.{:09}", time_ns / std::nano::den, time_ns % std::nano::den);

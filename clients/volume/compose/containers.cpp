@@ -107,9 +107,13 @@ Result<std::vector<ListedContainer>> list_containers() {
   return containers;
 }
 
-Result<std::vector<Container>> inspect_containers(const std::vector<ListedContainer>& listed) {
+Result<std::vector<Container>> inspect_containers(
+    const Result<std::vector<ListedContainer>>& listed,
+    const std::function<bool(const ListedContainer&)>& is_wanted) {
+  if (!listed) return fail(listed);
   std::vector<Container> containers;
-  for (const ListedContainer& each : listed) {
+  for (const ListedContainer& each : *listed) {
+    if (is_wanted && !is_wanted(each)) continue;
     const Result<JsonTree> json = ask_docker({.path = "/containers/" + each.id + "/json"});
     if (json) containers.push_back(container_in(each, *json));
     if (!json && json.error().code != ErrorCode::not_found) return fail(json);

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <filesystem>
+#include <functional>
 #include <string>
 #include <vector>
 
@@ -65,8 +66,10 @@ struct Container : ListedContainer {
 };
 
 Result<std::vector<ListedContainer>> list_containers();
-// Omits those that are gone.
-Result<std::vector<Container>> inspect_containers(const std::vector<ListedContainer>& listed);
+// Omits those that are gone or not wanted. Passes on the error of the list.
+Result<std::vector<Container>> inspect_containers(
+    const Result<std::vector<ListedContainer>>& listed,
+    const std::function<bool(const ListedContainer&)>& is_wanted = nullptr);
 
 // Does nothing if it has no policy.
 Result<void> switch_off_restarts(const Container& container);

@@ -139,10 +139,8 @@ Result<void> check_relay_covers_networks(const HostOptions& host) {
   std::error_code ignored;
   const std::filesystem::path directory =
       normal_path_text(weakly_canonical(absolute(host.directory, ignored), ignored));
-  Result<std::vector<ListedContainer>> listed = list_containers();
-  if (!listed) return fail(listed);
-  std::erase_if(*listed, [&](const auto& each) { return !is_defined_in(each, directory); });
-  const Result<std::vector<Container>> containers = inspect_containers(*listed);
+  const Result<std::vector<Container>> containers = inspect_containers(
+      list_containers(), [&](const auto& each) { return is_defined_in(each, directory); });
   if (!containers) return fail(containers);
   for (const Container& each : *containers) {
     const Result<std::optional<Hazard>> open = hazard_of_networks(each);

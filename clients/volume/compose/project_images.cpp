@@ -42,10 +42,8 @@ Result<std::string> have_image(const ProjectDirectory& directory, const std::str
 }
 
 Result<bool> is_tag_used_elsewhere(const std::string& name, const std::string& project) {
-  Result<std::vector<ListedContainer>> listed = list_containers();
-  if (!listed) return fail(listed);
-  std::erase_if(*listed, [&](const ListedContainer& each) { return each.project == project; });
-  const Result<std::vector<Container>> others = inspect_containers(*listed);
+  const Result<std::vector<Container>> others = inspect_containers(
+      list_containers(), [&](const auto& each) { return each.project != project; });
   if (!others) return fail(others);
   return std::ranges::any_of(*others, [&name](const Container& each) {
     return !each.image.contains('@') && ImageName(each.image) == ImageName(name);

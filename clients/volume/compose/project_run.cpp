@@ -225,17 +225,16 @@ bool ProjectRun::may_retry() {
 void ProjectRun::begin_stop() {
   // As for a command, an end that was asked for leaves no failure with the leader.
   if (!is_leaving_) status_.report.failures = 0;
-  begin(Phase::stopping, [this,
-                          project = admission_.record().name](const ProjectDirectory& directory) {
-    if (!project.empty()) std::ignore = directory.stop(project);
-    // Compose may have failed, and others may use the volume too.
-    const Result<std::vector<ListedContainer>> listed = watch_.list();
-    const Result<std::vector<Container>> rest = listed ? inspect_containers(*listed) : fail(listed);
-    for (const Container& each : rest.value_or(std::vector<Container>())) {
-      if (each.is_running) std::ignore = signal_container(each, "stop");
-    }
-    return Result<void>();
-  });
+  begin(Phase::stopping,
+        [this, project = admission_.record().name](const ProjectDirectory& directory) {
+          if (!project.empty()) std::ignore = directory.stop(project);
+          // Compose may have failed, and others may use the volume too.
+          const Result<std::vector<Container>> rest = inspect_containers(watch_.list());
+          for (const Container& each : rest.value_or(std::vector<Container>())) {
+            if (each.is_running) std::ignore = signal_container(each, "stop");
+          }
+          return Result<void>();
+        });
 }
 
 void ProjectRun::report(RunState state, std::string problem) {

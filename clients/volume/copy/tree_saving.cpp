@@ -18,11 +18,6 @@ namespace {
 constexpr std::size_t kMaxSavedDepth = 900;
 constexpr std::uint64_t kSavedChunkBytes = 32 * kBlockBytes;
 
-OrErrno<void> errno_unless(bool has_succeeded) {
-  if (has_succeeded) return {};
-  return std::unexpected(errno);
-}
-
 // Opens a name in that very directory, wherever it is by now.
 File open_below(const File& directory, const std::string& name, int flags) {
   return {"/proc/self/fd/" + std::to_string(directory.descriptor()) + "/" + name,

@@ -17,11 +17,6 @@ struct BackingMap {
 constexpr unsigned long kOpenBacking = _IOW(229, 1, BackingMap);
 constexpr unsigned long kCloseBacking = _IOW(229, 2, std::uint32_t);
 
-OrErrno<void> outcome_of_call(long result) {
-  if (result < 0) return std::unexpected(errno);
-  return {};
-}
-
 }  // namespace
 
 OrErrno<std::shared_ptr<BackingFile>> BackingFile::create(VolumeTree& tree, InodeId inode,
@@ -60,16 +55,16 @@ OrErrno<void> BackingFile::write(std::uint64_t offset, std::string_view bytes) c
   const ssize_t count =
       ::pwrite(file_.descriptor(), bytes.data(), bytes.size(), static_cast<off_t>(offset));
   if (count >= 0 && count < std::ssize(bytes)) return std::unexpected(ENOSPC);
-  return outcome_of_call(count);
+  return errno_unless(count >= 0);
 }
 
 OrErrno<void> BackingFile::resize(std::uint64_t size) const {
-  return outcome_of_call(::ftruncate(file_.descriptor(), static_cast<off_t>(size)));
+  return errno_unless(::ftruncate(file_.descriptor(), static_cast<off_t>(size)) == 0);
 }
 
 OrErrno<void> BackingFile::allocate(int mode, std::uint64_t offset, std::uint64_t size) const {
-  return outcome_of_call(
-      ::fallocate(file_.descriptor(), mode, static_cast<off_t>(offset), static_cast<off_t>(size)));
+  return errno_unless(::fallocate(file_.descriptor(), mode, static_cast<off_t>(offset),
+                                  static_cast<off_t>(size)) == 0);
 }
 
 }  // namespace quorate::volume

@@ -3,18 +3,14 @@
 #include <sys/stat.h>
 
 #include <algorithm>
-#include <chrono>
 
+#include "base/util/unix_time.hpp"
 #include "protocol/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
 namespace {
 
 constexpr int kMaxLeftoversPerCommit = 256;
-
-std::int64_t inode_time_now() {
-  return std::chrono::nanoseconds(std::chrono::system_clock::now().time_since_epoch()).count();
-}
 
 }  // namespace
 
@@ -39,7 +35,7 @@ std::uint64_t OwnedTree::free_files() const {
 
 TreeInode& OwnedTree::add_inode(InodeRow row) {
   row.id = ++last_inode_;
-  row.accessed_ns = row.modified_ns = row.changed_ns = inode_time_now();
+  row.accessed_ns = row.modified_ns = row.changed_ns = unix_ns();
   return inodes().assign(row);
 }
 
@@ -55,18 +51,18 @@ void OwnedTree::set_size(TreeInode& inode, std::uint64_t size) {
 }
 
 void OwnedTree::mark_changed(TreeInode& inode) {
-  inode.changed_ns = inode_time_now();
+  inode.changed_ns = unix_ns();
   note_inode(inode);
 }
 
 void OwnedTree::mark_modified(TreeInode& inode) {
-  inode.modified_ns = inode.changed_ns = inode_time_now();
+  inode.modified_ns = inode.changed_ns = unix_ns();
   note_inode(inode);
 }
 
 void OwnedTree::mark_directory(InodeId id, Locality locality) {
   TreeInode& directory = inodes().at(id);
-  directory.modified_ns = directory.changed_ns = inode_time_now();
+  directory.modified_ns = directory.changed_ns = unix_ns();
   if (locality == Locality::replicated) note_inode(directory);
 }
 

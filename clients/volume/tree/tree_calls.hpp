@@ -1,6 +1,7 @@
 // The arguments and results of the calls on a VolumeTree.
 #pragma once
 
+#include <cerrno>
 #include <cstddef>
 #include <cstdint>
 #include <expected>
@@ -27,6 +28,11 @@ inline constexpr std::string_view kOwnAttributePrefix = "quorate.";
 // The error is a positive errno.
 template <typename T>
 using OrErrno = std::expected<T, int>;
+
+inline OrErrno<void> errno_unless(bool has_succeeded) {
+  if (has_succeeded) return {};
+  return std::unexpected(errno);
+}
 
 // What a host does once it has given up its tree.
 enum class AfterFailure : std::uint8_t { exit, stand_by };
