@@ -56,11 +56,9 @@ Result<std::string> name_successor(const VolumeCall& call, const LiveHosts& host
                   escaped_name(host.problem));
   const Result<StepOutcome> named =
       link.step({SuccessorStep{.mount = parse_database_id(host.id).value_or(0)}});
-  if (!named && named.error().code != ErrorCode::malformed_request) return fail(named);
-  if (named && named->verdict == StepOutcome::Verdict::done) return host.id;
-  return refuse(
-      "The leader has not accepted that standby. It has just left, or a node runs an earlier "
-      "release.");
+  if (!named) return fail(named);
+  if (named->verdict == StepOutcome::Verdict::done) return host.id;
+  return refuse("The leader has not accepted that standby. It has just left.");
 }
 
 }  // namespace
