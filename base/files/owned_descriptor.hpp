@@ -1,4 +1,4 @@
-// Closes a descriptor that no path has opened, such as a socket's.
+// Closes a descriptor, such as a socket's.
 #pragma once
 
 #include <unistd.h>
