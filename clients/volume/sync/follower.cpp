@@ -145,7 +145,6 @@ class CacheFollower final : public Follower {
   void publish(const VolumeReply& reply, bool is_current) EXCLUDES(mutex_) {
     const MutexLock lock(mutex_);
     progress_.state = reply.state;
-    progress_.version = phase_ == Phase::changes ? position_ : 0;
     progress_.is_current = is_current;
     for (const Change& change : reply.changes) {
       if (const auto* const block = std::get_if<BlockRow>(&change))

@@ -17,14 +17,9 @@ namespace quorate::volume {
 struct FollowerProgress {
   // As of the last response.
   VolumeState state = {};
-  // The copy has all changes up to this version; 0 until the cache has been compared.
-  std::uint64_t version = 0;
   // The copy is exactly that of `state`.
   bool is_current = false;
   std::uint64_t fetched_bytes = 0;
-
-  // In versions.
-  std::uint64_t lag() const { return state.version - version; }
 };
 
 class Follower {
