@@ -1,6 +1,5 @@
 // GET and PUT /v1/history
 #include <algorithm>
-#include <limits>
 #include <utility>
 
 #include "base/json/json_tree.hpp"
@@ -28,30 +27,16 @@ struct HistoryChange {
 };
 
 Result<HistoryChange> decode_settings_change(const JsonLimits& json_limits, std::string_view text) {
-  Result<JsonValue> body = read_json(text, json_limits);
-  if (!body) return fail(body);
-  const JsonPointer root;
-  const Result<JsonValue::Object*> object = expect_object(root, *body);
-  if (!object) return fail(object);
+  constexpr std::string_view kList = R"(an array of names (for all, send "all_tables": true))";
   HistoryChange change;
-  std::optional<Error> error;
-  for (auto& [name, value] : **object) {
-    const JsonPointer place = root.at(name);
-    if (name == "tables") {
-      constexpr std::string_view kList = R"(an array of names (for all, send "all_tables": true))";
-      store(expect_tables(place, value, kMaxHistoryTables, kList), change.tables, error);
-    } else if (name == "all_tables") {
-      store(expect_boolean(place, value), change.all_tables, error);
-    } else if (name == "keep_seconds") {
-      store(expect_integer(place, value, 1, kMaxKeepSeconds), change.keep_seconds, error);
-    } else if (name == "keep_bytes") {
-      store(expect_integer(place, value, kLeastKeepBytes, std::numeric_limits<std::int64_t>::max()),
-            change.keep_bytes, error);
-    } else {
-      return unknown_field(root, name, "tables, all_tables, keep_seconds, keep_bytes");
-    }
-    if (error) return fail(std::move(*error));
-  }
+  const Result<void> decoded =
+      decode_body(text, json_limits,
+                  {{"tables", change.tables, expect_tables, kMaxHistoryTables, kList},
+                   {"all_tables", change.all_tables, expect_boolean},
+                   {"keep_seconds", change.keep_seconds, expect_integer, 1, kMaxKeepSeconds},
+                   {"keep_bytes", change.keep_bytes, expect_integer, kLeastKeepBytes, INT64_MAX}});
+  if (!decoded) return fail(decoded);
+  const JsonPointer root;
   if (change.all_tables == true && change.tables && !change.tables->empty())
     return malformed(root.at("tables"), R"(must be empty or left out with "all_tables": true.)");
   return change;

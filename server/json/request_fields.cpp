@@ -1,5 +1,6 @@
 #include "server/json/request_fields.hpp"
 
+#include <algorithm>
 #include <limits>
 
 namespace quorate {
@@ -54,6 +55,31 @@ std::unexpected<Error> too_large(const JsonPointer& place, std::string_view what
 Result<JsonValue::Object*> expect_object(const JsonPointer& place, JsonValue& value) {
   if (auto* object = value.as<JsonValue::Object>()) return object;
   return wrong_type(place, value, "an object");
+}
+
+Result<void> decode_fields(const JsonPointer& place, JsonValue& value,
+                           const std::vector<JsonField>& fields) {
+  const Result<JsonValue::Object*> object = expect_object(place, value);
+  if (!object) return fail(object);
+  std::optional<Error> error;
+  for (JsonMember& member : **object) {
+    const auto field = std::ranges::find(fields, member.name, &JsonField::name);
+    if (field == fields.end()) {
+      std::string known;
+      for (const JsonField& each : fields)
+        known.append(known.empty() ? "" : ", ").append(each.name);
+      return unknown_field(place, member.name, known);
+    }
+    field->take(place.at(member.name), member.value, error);
+    if (error) return fail(std::move(*error));
+  }
+  return {};
+}
+
+Result<void> decode_body(std::string_view text, const JsonLimits& limits,
+                         const std::vector<JsonField>& fields) {
+  Result<JsonValue> body = read_json(text, limits);
+  return body ? decode_fields({}, *body, fields) : fail(body);
 }
 
 Result<std::int64_t> expect_integer(const JsonPointer& place, const JsonValue& value,

@@ -4,14 +4,17 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/json/json_value.hpp"
 #include "base/util/error.hpp"
 #include "core/cluster/cluster_config.hpp"
 #include "protocol/sql/query.hpp"
 #include "server/json/json_pointer.hpp"
+#include "server/json/json_reader.hpp"
 
 namespace quorate {
 
@@ -60,5 +63,27 @@ void store(Result<T> result, Target& target, std::optional<Error>& error) {
     error = std::move(result.error());
   }
 }
+
+// A field that an object may have. `decode(place, value, arguments...)` returns what is stored in
+// `target`, which must outlive the field.
+struct JsonField {
+  template <typename Target, typename Decode, typename... Arguments>
+  JsonField(std::string_view field_name, Target& target, Decode decode, Arguments... arguments)
+      : name(field_name),
+        take([=, &target](const JsonPointer& place, JsonValue& value, std::optional<Error>& error) {
+          store(decode(place, value, arguments...), target, error);
+        }) {}
+
+  std::string_view name;
+  std::function<void(const JsonPointer&, JsonValue&, std::optional<Error>&)> take;
+};
+
+// Decodes an object that has no other fields than these. Returns the first error. Building the
+// list allocates, so the bodies of transactions and queries have loops of their own.
+Result<void> decode_fields(const JsonPointer& place, JsonValue& value,
+                           const std::vector<JsonField>& fields);
+// The same for the text of a body. Errors: also those of read_json().
+Result<void> decode_body(std::string_view text, const JsonLimits& limits,
+                         const std::vector<JsonField>& fields);
 
 }  // namespace quorate

@@ -74,28 +74,16 @@ class OwnerChange {
 };
 
 Result<PageOwner> decode_new_owner(const ServedDatabase& served, const HttpRequest& request) {
-  Result<JsonValue> json = read_json(request.body, served.limits.json);
-  if (!json) return fail(json);
-  const JsonPointer root;
-  const Result<JsonValue::Object*> object = expect_object(root, *json);
-  if (!object) return fail(object);
   std::string mount;
   std::string host;
   std::int64_t lease_ms = 0;
-  std::optional<Error> error;
-  for (auto& [name, value] : **object) {
-    const JsonPointer place = root.at(name);
-    if (name == "mount") {
-      store(expect_string(place, value), mount, error);
-    } else if (name == "host") {
-      store(expect_label(place, value), host, error);
-    } else if (name == "lease_ms") {
-      store(expect_integer(place, value, 1, kLongestLeaseMs), lease_ms, error);
-    } else {
-      return unknown_field(root, name, "mount, host, lease_ms");
-    }
-  }
-  if (error) return fail(std::move(*error));
+  const Result<void> decoded =
+      decode_body(request.body, served.limits.json,
+                  {{"mount", mount, expect_string},
+                   {"host", host, expect_label, kMaxLabelBytes},
+                   {"lease_ms", lease_ms, expect_integer, 1, kLongestLeaseMs}});
+  if (!decoded) return fail(decoded);
+  const JsonPointer root;
   const Result<MountId> id = parse_mount_id(mount, "/mount");
   if (!id) return fail(id);
   if (lease_ms == 0) return malformed(root.at("lease_ms"), "is required.");

@@ -37,7 +37,7 @@ boost::asio::awaitable<Result<bool>> has_lease_ended(const ServedDatabase& serve
 Result<MountId> parse_mount_id(std::string_view text, std::string_view what);
 
 // Decodes a text that is shown to admins, such as a host's name. Error: malformed_request.
-Result<std::string> expect_label(const JsonPointer& place, JsonValue& value,
-                                 std::size_t max_bytes = 255);
+Result<std::string> expect_label(const JsonPointer& place, JsonValue& value, std::size_t max_bytes);
+inline constexpr std::size_t kMaxLabelBytes = 255;
 
 }  // namespace quorate

@@ -48,8 +48,8 @@ Result<std::vector<std::string>> expect_columns(const JsonPointer& place, JsonVa
   return columns;
 }
 
-Result<std::vector<ColumnValues>> decode_rows(const JsonPointer& place, JsonValue& value,
-                                              RowDecoder decoder) {
+Result<std::vector<ColumnValues>> decode_batch_rows(const JsonPointer& place, JsonValue& value,
+                                                    RowDecoder decoder) {
   auto* const list = value.as<JsonValue::Array>();
   if (list == nullptr) return wrong_type(place, value, "an array of rows");
   if (list->empty()) return malformed(place, "must have a row.");
@@ -66,30 +66,18 @@ Result<std::vector<ColumnValues>> decode_rows(const JsonPointer& place, JsonValu
 Result<RowBatch> decode_batch(JsonValue& body, const RowTable& table, const RowOptions& options,
                               const CoreLimits& limits) {
   const JsonPointer root;
-  const Result<JsonValue::Object*> object = expect_object(root, body);
-  if (!object) return fail(object);
   RowBatch batch;
   std::vector<ColumnValues> rows;
   OnConflict conflict;
-  std::optional<Error> error;
-  for (JsonMember& member : **object) {
-    const JsonPointer place = root.at(member.name);
-    if (member.name == "rows") {
-      store(decode_rows(
-                place, member.value,
-                {table.description, table.layout, RowUse::insertion, options.accepts_all_values}),
-            rows, error);
-    } else if (member.name == "if_exists") {
-      store(expect_if_exists(place, member.value), conflict.if_exists, error);
-    } else if (member.name == "key") {
-      store(expect_columns(place, member.value, table.layout), conflict.key, error);
-    } else if (member.name == "omit_rows") {
-      store(expect_boolean(place, member.value), batch.omits_rows, error);
-    } else {
-      return unknown_field(root, member.name, "rows, if_exists, key, omit_rows");
-    }
-    if (error) return fail(std::move(*error));
-  }
+  const RowDecoder decoder(table.description, table.layout, RowUse::insertion,
+                           options.accepts_all_values);
+  const Result<void> decoded =
+      decode_fields(root, body,
+                    {{"rows", rows, decode_batch_rows, std::cref(decoder)},
+                     {"if_exists", conflict.if_exists, expect_if_exists},
+                     {"key", conflict.key, expect_columns, std::cref(table.layout)},
+                     {"omit_rows", batch.omits_rows, expect_boolean}});
+  if (!decoded) return fail(decoded);
   if (rows.empty()) return malformed(root, "needs the field \"rows\".");
   const auto names_version = [&](const ColumnValues& row) {
     return named_version(row, table.layout).has_value();

@@ -16,42 +16,23 @@
 namespace quorate {
 namespace {
 
-// Returns the value of the only field that the body may have, or nothing.
-Result<std::optional<JsonValue>> only_field(const HttpRequest& request, const JsonLimits& limits,
-                                            std::string_view name) {
-  Result<JsonValue> body =
-      read_json(request.body.empty() ? "{}" : std::string_view(request.body), limits);
-  if (!body) return fail(body);
-  const JsonPointer root;
-  const Result<JsonValue::Object*> object = expect_object(root, *body);
-  if (!object) return fail(object);
-  std::optional<JsonValue> found;
-  for (JsonMember& member : **object) {
-    if (member.name != name) return unknown_field(root, member.name, name);
-    found = std::move(member.value);
-  }
-  return found;
-}
-
 // Returns 0 if any standby will do.
 Result<MountId> decode_successor(const HttpRequest& request, const JsonLimits& limits) {
-  Result<std::optional<JsonValue>> to = only_field(request, limits, "to");
-  if (!to) return fail(to);
-  std::optional<JsonValue>& value = *to;
-  if (!value) return 0;
-  const JsonPointer root;
-  const Result<std::string> text = expect_string(root.at("to"), *value);
-  return text ? parse_mount_id(*text, "/to") : fail(text);
+  std::optional<std::string> to;
+  const Result<void> decoded =
+      decode_body(request.body.empty() ? "{}" : request.body, limits, {{"to", to, expect_string}});
+  if (!decoded) return fail(decoded);
+  return to ? parse_mount_id(*to, "/to") : 0;
 }
 
-Result<std::optional<BackupMoment>> decode_restore_point(const HttpRequest& request,
-                                                         const JsonLimits& limits) {
-  Result<std::optional<JsonValue>> at = only_field(request, limits, "at");
-  if (!at) return fail(at);
-  std::optional<JsonValue>& value = *at;
+Result<BackupMoment> decode_restore_point(const HttpRequest& request, const JsonLimits& limits) {
+  std::optional<BackupMoment> at;
+  const Result<void> decoded = decode_body(request.body.empty() ? "{}" : request.body, limits,
+                                           {{"at", at, expect_point_in_time}});
+  if (!decoded) return fail(decoded);
+  if (at) return *at;
   const JsonPointer root;
-  return value ? expect_point_in_time(root.at("at"), *value)
-               : malformed(root.at("at"), "is required.");
+  return malformed(root.at("at"), "is required.");
 }
 
 std::unexpected<Error> refuse_move(const std::string& why) {
@@ -109,18 +90,16 @@ HandlerResult post_volume_move(const ClusterServices& services, const HttpReques
 }
 
 HandlerResult post_volume_restore(const ClusterServices& services, const HttpRequest& request) {
-  const Result<std::optional<BackupMoment>> at =
-      decode_restore_point(request, services.limits.json);
+  const Result<BackupMoment> at = decode_restore_point(request, services.limits.json);
   if (!at) co_return fail(at);
   Result<std::string> name = database_in_path(services, request);
   const auto found = co_await volume::find_named_volume(services, request, std::move(name));
   if (!found) co_return fail(found);
-  const BackupMoment moment = at->value_or(BackupMoment());
   // If it ended with its client, the application could stay down for the whole lease.
   HttpRequest steady = request;
   steady.context.is_abandoned = nullptr;
   const Result<volume::RestoredVolume> restored =
-      co_await volume::restore_to_moment(services, steady, *found, moment);
+      co_await volume::restore_to_moment(services, steady, *found, *at);
   if (!restored) co_return fail(restored);
   co_return HttpResponse{
       .index = restored->index,

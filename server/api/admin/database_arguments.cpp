@@ -16,8 +16,7 @@ Result<std::string> database_in_path(const ClusterServices& services, const Http
   return name;
 }
 
-Result<std::optional<BackupMoment>> expect_point_in_time(const JsonPointer& place,
-                                                         JsonValue& value) {
+Result<BackupMoment> expect_point_in_time(const JsonPointer& place, JsonValue& value) {
   BackupMoment moment{.option = "\"at\":"};
   if (const std::int64_t* index = value.as<std::int64_t>(); index != nullptr && *index > 0) {
     moment.index = static_cast<Index>(*index);

@@ -16,7 +16,6 @@ Result<std::string> database_in_path(const ClusterServices& services, const Http
                                      std::initializer_list<std::string_view> parameters = {});
 
 // As for `quorate restore --to`, a time without a fraction includes all of its second.
-Result<std::optional<BackupMoment>> expect_point_in_time(const JsonPointer& place,
-                                                         JsonValue& value);
+Result<BackupMoment> expect_point_in_time(const JsonPointer& place, JsonValue& value);
 
 }  // namespace quorate

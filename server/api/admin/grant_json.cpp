@@ -40,20 +40,11 @@ void PermissionChange::apply(UserRole& present_role, TableAccess& present_tables
 }
 
 Result<PermissionChange> decode_grant_change(const JsonPointer& place, JsonValue& value) {
-  Result<JsonValue::Object*> object = expect_object(place, value);
-  if (!object) return fail(object);
   PermissionChange change;
-  std::optional<Error> error;
-  for (JsonMember& member : **object) {
-    if (member.name == "role") {
-      store(decode_role(place.at(member.name), member.value), change.role, error);
-    } else if (member.name == "tables") {
-      store(decode_table_access(place.at(member.name), member.value), change.tables, error);
-    } else {
-      return unknown_field(place, member.name, "role, tables");
-    }
-    if (error) return fail(std::move(*error));
-  }
+  const Result<void> decoded = decode_fields(
+      place, value,
+      {{"role", change.role, decode_role}, {"tables", change.tables, decode_table_access}});
+  if (!decoded) return fail(decoded);
   if (!change.role && !change.tables)
     return malformed(place, "needs the field \"role\" or \"tables\".");
   if (change.role) change.role = role_in_database(*change.role);

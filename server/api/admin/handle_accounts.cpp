@@ -81,25 +81,14 @@ struct TokenRequest {
 
 Result<TokenRequest> decode_token(JsonValue& body) {
   const JsonPointer root;
-  Result<JsonValue::Object*> object = expect_object(root, body);
-  if (!object) return fail(object);
   TokenRequest request;
-  std::optional<Error> error;
-  for (JsonMember& member : **object) {
-    const JsonPointer place = root.at(member.name);
-    if (member.name == "user") {
-      store(expect_string(place, member.value), request.user, error);
-    } else if (member.name == "note") {
-      store(expect_string(place, member.value), request.note, error);
-    } else if (member.name == "expires_in_s") {
-      store(expect_integer(place, member.value, 1, kMaxLimit), request.expires_in_s, error);
-    } else if (member.name == "database") {
-      store(expect_string(place, member.value), request.database, error);
-    } else {
-      return unknown_field(root, member.name, "user, note, expires_in_s, database");
-    }
-    if (error) return fail(std::move(*error));
-  }
+  const Result<void> decoded =
+      decode_fields(root, body,
+                    {{"user", request.user, expect_string},
+                     {"note", request.note, expect_string},
+                     {"expires_in_s", request.expires_in_s, expect_integer, 1, kMaxLimit},
+                     {"database", request.database, expect_string}});
+  if (!decoded) return fail(decoded);
   if (request.user.empty()) return malformed(root, "needs the field \"user\".");
   if (request.note.size() > kMaxNoteBytes)
     return malformed(root.at("note"),

@@ -1,8 +1,6 @@
 // GET /v1/cluster, PUT /v1/cluster/mode, POST /v1/cluster/verify, POST /v1/cluster/leader,
 // POST and DELETE /v1/cluster/nodes[/{id}], GET /v1/cluster/identity
 #include <algorithm>
-#include <array>
-#include <span>
 
 #include "base/json/json_tree.hpp"
 #include "config/setting_values.hpp"
@@ -24,67 +22,25 @@ namespace quorate {
 
 namespace {
 
-struct ClusterRequest {
-  std::optional<ConsistencyMode> mode;
-  std::optional<std::string> node;
-  std::optional<std::string> peer;
-  std::chrono::milliseconds timeout;
-};
-
-// Fields that a request must have. The only other field allowed is timeout_ms.
-using Needs = std::span<const std::string_view>;
-
-constexpr std::string_view kMode = "mode";
-constexpr std::string_view kNode = "node";
-constexpr std::string_view kPeer = "peer";
-constexpr std::array kNeedsMode{kMode};
-constexpr std::array kNeedsNode{kNode};
-constexpr std::array kNeedsNodeAndPeer{kNode, kPeer};
-
-Result<ClusterRequest> decode_cluster_request(JsonValue& body, const CoreLimits& limits,
-                                              Needs needs) {
-  const JsonPointer root;
-  Result<JsonValue::Object*> object = expect_object(root, body);
-  if (!object) return fail(object);
-  std::string known;
-  for (const std::string_view field : needs) known.append(field).append(", ");
-  known += "timeout_ms";
-  const auto takes = [needs](std::string_view field) {
-    return std::ranges::find(needs, field) != needs.end();
-  };
-  ClusterRequest request{.mode = {}, .node = {}, .peer = {}, .timeout = limits.default_timeout};
-  std::optional<Error> error;
-  for (JsonMember& member : **object) {
-    if (member.name == kMode && takes(kMode)) {
-      store(expect_mode(root.at(member.name), member.value), request.mode, error);
-    } else if (member.name == kNode && takes(kNode)) {
-      store(expect_string(root.at(member.name), member.value), request.node, error);
-    } else if (member.name == kPeer && takes(kPeer)) {
-      store(expect_string(root.at(member.name), member.value), request.peer, error);
-    } else if (member.name == "timeout_ms") {
-      store(expect_timeout(root.at(member.name), member.value, limits), request.timeout, error);
-    } else {
-      return unknown_field(root, member.name, known);
-    }
-    if (error) return fail(std::move(*error));
-  }
-  const auto missing = [&](std::string_view field) {
-    return malformed(root, "needs the field \"" + std::string(field) + "\".");
-  };
-  if (takes(kMode) && !request.mode) return missing(kMode);
-  if (takes(kNode) && !request.node) return missing(kNode);
-  if (takes(kPeer) && !request.peer) return missing(kPeer);
-  return request;
-}
-
-Result<ClusterRequest> read_cluster_request(const ApiLimits& limits, const HttpRequest& request,
-                                            Needs needs) {
+// Decodes a body that must have all of `needs`. The only other field allowed is timeout_ms, which
+// it returns.
+Result<std::chrono::milliseconds> read_cluster_request(const ApiLimits& limits,
+                                                       const HttpRequest& request,
+                                                       const std::vector<JsonField>& needs) {
   const Result<void> parameters = check_query_parameters(request, {});
   if (!parameters) return fail(parameters);
   const std::string_view text = request.body.empty() ? std::string_view("{}") : request.body;
   Result<JsonValue> body = read_json(text, limits.json);
   if (!body) return fail(body);
-  return decode_cluster_request(*body, limits.core, needs);
+  std::chrono::milliseconds timeout = limits.core.default_timeout;
+  std::vector<JsonField> fields = needs;
+  fields.emplace_back("timeout_ms", timeout, expect_timeout, std::cref(limits.core));
+  if (auto decoded = decode_fields({}, *body, fields); !decoded) return fail(decoded);
+  for (const JsonField& field : needs) {
+    if (std::ranges::count(*body->as<JsonValue::Object>(), field.name, &JsonMember::name) == 0)
+      return malformed({}, "needs the field \"" + std::string(field.name) + "\".");
+  }
+  return timeout;
 }
 
 HttpResponse changed(std::uint64_t index, const JsonTree& body) {
@@ -120,10 +76,11 @@ HandlerResult get_cluster_identity(const ClusterServices& services, const HttpRe
 }
 
 HandlerResult put_cluster_mode(const ClusterServices& services, const HttpRequest& request) {
-  const Result<ClusterRequest> decoded = read_cluster_request(services.limits, request, kNeedsMode);
-  if (!decoded) co_return fail(decoded);
-  const ConsistencyMode mode = *decoded->mode;
-  const Deadline deadline = deadline_after(decoded->timeout);
+  ConsistencyMode mode = ConsistencyMode::quorum;
+  const auto timeout =
+      read_cluster_request(services.limits, request, {{"mode", mode, expect_mode}});
+  if (!timeout) co_return fail(timeout);
+  const Deadline deadline = deadline_after(*timeout);
   auto start = [&services, &request, mode, deadline](Cluster::Callback<std::uint64_t> done) {
     services.process.cluster.set_mode(mode, {.deadline = deadline, .context = request.context},
                                       std::move(done));
@@ -135,9 +92,9 @@ HandlerResult put_cluster_mode(const ClusterServices& services, const HttpReques
 }
 
 HandlerResult post_cluster_verify(const ServedDatabase& served, const HttpRequest& request) {
-  const Result<ClusterRequest> decoded = read_cluster_request(served.limits, request, {});
-  if (!decoded) co_return fail(decoded);
-  const Deadline deadline = deadline_after(decoded->timeout);
+  const auto timeout = read_cluster_request(served.limits, request, {});
+  if (!timeout) co_return fail(timeout);
+  const Deadline deadline = deadline_after(*timeout);
   auto start = [&served, &request, deadline](Cluster::Callback<VerifyReport> done) {
     served.entry.verify({.deadline = deadline, .context = request.context}, std::move(done));
   };
@@ -148,10 +105,11 @@ HandlerResult post_cluster_verify(const ServedDatabase& served, const HttpReques
 }
 
 HandlerResult post_cluster_leader(const ClusterServices& services, const HttpRequest& request) {
-  const Result<ClusterRequest> decoded = read_cluster_request(services.limits, request, kNeedsNode);
-  if (!decoded) co_return fail(decoded);
-  const std::string node = *decoded->node;
-  const Deadline deadline = deadline_after(decoded->timeout);
+  std::string node;
+  const auto timeout =
+      read_cluster_request(services.limits, request, {{"node", node, expect_string}});
+  if (!timeout) co_return fail(timeout);
+  const Deadline deadline = deadline_after(*timeout);
   auto start = [&services, &request, &node, deadline](Cluster::Callback<std::uint64_t> done) {
     services.process.cluster.transfer_leadership(
         node, {.deadline = deadline, .context = request.context}, std::move(done));
@@ -163,18 +121,18 @@ HandlerResult post_cluster_leader(const ClusterServices& services, const HttpReq
 }
 
 HandlerResult post_cluster_nodes(const ClusterServices& services, const HttpRequest& request) {
-  const Result<ClusterRequest> decoded =
-      read_cluster_request(services.limits, request, kNeedsNodeAndPeer);
-  if (!decoded) co_return fail(decoded);
-  const std::string& node = *decoded->node;
-  const std::string& peer = *decoded->peer;
+  std::string node;
+  std::string peer;
+  const auto timeout = read_cluster_request(
+      services.limits, request, {{"node", node, expect_string}, {"peer", peer, expect_string}});
+  if (!timeout) co_return fail(timeout);
   const JsonPointer root;
   if (!is_node_id(node))
-    co_return malformed(root.at(kNode), "must be 1 to 64 letters, digits, '-', '_' and '.'.");
-  if (!parse_listen_address(peer)) co_return malformed(root.at(kPeer), "must be HOST:PORT.");
+    co_return malformed(root.at("node"), "must be 1 to 64 letters, digits, '-', '_' and '.'.");
+  if (!parse_listen_address(peer)) co_return malformed(root.at("peer"), "must be HOST:PORT.");
   const Result<void> accepted = co_await accept_certificate(services, request, node);
   if (!accepted) co_return fail(accepted);
-  const Deadline deadline = deadline_after(decoded->timeout);
+  const Deadline deadline = deadline_after(*timeout);
   auto start = [&](Cluster::Callback<std::uint64_t> done) {
     services.running.add_node(node, peer, deadline, std::move(done));
   };

@@ -61,6 +61,12 @@ Result<std::int64_t> expect_size_limit(const JsonPointer& place, JsonValue& valu
   return expect_integer(place, value, 1, kLargestSizeLimit);
 }
 
+Result<std::string> expect_source(const JsonPointer& place, JsonValue& value) {
+  Result<std::string> name = expect_string(place, value);
+  if (!name || check_database_name(*name)) return name;
+  return malformed(place, "must be the name of a database.");
+}
+
 Result<NewDatabase> decode_new_database(const ClusterServices& services,
                                         const HttpRequest& request) {
   Result<std::string> name = database_in_path(services, request, {"max_bytes"});
@@ -69,44 +75,25 @@ Result<NewDatabase> decode_new_database(const ClusterServices& services,
   if (!max_bytes) return fail(max_bytes);
   NewDatabase wanted{.name = std::move(*name), .max_bytes = *max_bytes};
   if (request.upload != nullptr || request.body.empty()) return wanted;
-  Result<JsonValue> body = read_json(request.body, services.limits.json);
-  if (!body) return fail(body);
+  const auto expect_only_limit = [&](const JsonPointer& place, JsonValue& value) {
+    return *max_bytes == 0 ? expect_size_limit(place, value)
+                           : malformed(place, "is also in the URL.");
+  };
+  const Result<void> decoded = decode_body(request.body, services.limits.json,
+                                           {{"from", wanted.from, expect_source},
+                                            {"at", wanted.at, expect_point_in_time},
+                                            {"max_bytes", wanted.max_bytes, expect_only_limit}});
+  if (!decoded) return fail(decoded);
   const JsonPointer root;
-  const Result<JsonValue::Object*> object = expect_object(root, *body);
-  if (!object) return fail(object);
-  std::optional<Error> error;
-  for (JsonMember& member : **object) {
-    if (member.name == "from") {
-      store(expect_string(root.at(member.name), member.value), wanted.from, error);
-      if (!error && !check_database_name(wanted.from))
-        return malformed(root.at(member.name), "must be the name of a database.");
-    } else if (member.name == "at") {
-      store(expect_point_in_time(root.at(member.name), member.value), wanted.at, error);
-    } else if (member.name == "max_bytes") {
-      if (*max_bytes != 0) return malformed(root.at(member.name), "is also in the URL.");
-      store(expect_size_limit(root.at(member.name), member.value), wanted.max_bytes, error);
-    } else {
-      return unknown_field(root, member.name, "from, at, max_bytes");
-    }
-    if (error) return fail(std::move(*error));
-  }
   if (wanted.at && wanted.from.empty()) return malformed(root.at("at"), "requires \"from\".");
   return wanted;
 }
 
 Result<CatalogChange> decode_database_patch(const JsonLimits& limits, const HttpRequest& request) {
-  Result<JsonValue> body = read_json(request.body, limits);
-  if (!body) return fail(body);
-  const JsonPointer root;
-  const Result<JsonValue::Object*> object = expect_object(root, *body);
-  if (!object) return fail(object);
   CatalogChange change{.kind = CatalogChange::Kind::update};
-  for (JsonMember& member : **object) {
-    if (member.name != "max_bytes") return unknown_field(root, member.name, "max_bytes");
-    const Result<std::int64_t> limit = expect_size_limit(root.at(member.name), member.value);
-    if (!limit) return fail(limit);
-    change.max_bytes = *limit;
-  }
+  const Result<void> decoded =
+      decode_body(request.body, limits, {{"max_bytes", change.max_bytes, expect_size_limit}});
+  if (!decoded) return fail(decoded);
   return change;
 }
 

@@ -56,23 +56,13 @@ Result<std::vector<std::string>> expect_hosts(const JsonPointer& place, JsonValu
 
 // Leaves the id and the secret empty.
 Result<Invitation> decode_invitation(const JsonLimits& limits, const HttpRequest& request) {
-  Result<JsonValue> json = read_json(request.body.empty() ? "{}" : request.body, limits);
-  if (!json) return fail(json);
-  const JsonPointer root;
-  const Result<JsonValue::Object*> object = expect_object(root, *json);
-  if (!object) return fail(object);
   Invitation invitation;
   std::int64_t life_s = kUsualJoinTokenLife.count();
-  std::optional<Error> error;
-  for (auto& [name, value] : **object) {
-    if (name == "expires_in_s")
-      store(expect_integer(root.at(name), value, 1, kLongestJoinTokenLife.count()), life_s, error);
-    else if (name == "replaces")
-      store(expect_node_id(root.at(name), value), invitation.replaces, error);
-    else
-      return unknown_field(root, name, "expires_in_s, replaces");
-  }
-  if (error) return fail(std::move(*error));
+  const Result<void> decoded =
+      decode_body(request.body.empty() ? "{}" : request.body, limits,
+                  {{"expires_in_s", life_s, expect_integer, 1, kLongestJoinTokenLife.count()},
+                   {"replaces", invitation.replaces, expect_node_id}});
+  if (!decoded) return fail(decoded);
   invitation.expires_ms = unix_ms() + (1'000 * life_s);
   return invitation;
 }
@@ -81,31 +71,18 @@ Result<JoinBody> decode_join(const JsonLimits& limits, const HttpRequest& reques
   const JsonPointer root;
   if (request.body.size() > kMaxJoinBodyBytes)
     return too_large(root, "has too many bytes", kMaxJoinBodyBytes);
-  Result<JsonValue> json = read_json(request.body, limits);
-  if (!json) return fail(json);
-  const Result<JsonValue::Object*> object = expect_object(root, *json);
-  if (!object) return fail(object);
   JoinBody body;
   std::string token;
+  const Result<void> decoded = decode_body(request.body, limits,
+                                           {{"token", token, expect_string},
+                                            {"attempt", body.request.attempt, expect_string},
+                                            {"public_key", body.public_key, expect_string},
+                                            {"hosts", body.hosts, expect_hosts},
+                                            {"node", body.request.node, expect_node_id},
+                                            {"witness", body.request.is_witness, expect_boolean}});
+  if (!decoded) return fail(decoded);
   std::optional<Error> error;
-  for (auto& [name, value] : **object) {
-    const JsonPointer place = root.at(name);
-    if (name == "token")
-      store(expect_string(place, value), token, error);
-    else if (name == "attempt")
-      store(expect_string(place, value), body.request.attempt, error);
-    else if (name == "public_key")
-      store(expect_string(place, value), body.public_key, error);
-    else if (name == "hosts")
-      store(expect_hosts(place, value), body.hosts, error);
-    else if (name == "node")
-      store(expect_node_id(place, value), body.request.node, error);
-    else if (name == "witness")
-      store(expect_boolean(place, value), body.request.is_witness, error);
-    else
-      return unknown_field(root, name, "token, attempt, public_key, hosts, node, witness");
-  }
-  if (!error) store(parse_join_token(token), body.request.token, error);
+  store(parse_join_token(token), body.request.token, error);
   if (!error) store(key_digest(body.public_key), body.request.key, error);
   if (error) return fail(std::move(*error));
   if (body.request.attempt.size() < kMinAttemptBytes)

@@ -41,23 +41,11 @@ Result<std::string> expect_setting_value(const JsonPointer& place, JsonValue& va
 Result<SettingRequest> decode_setting(const HttpRequest& request) {
   Result<SettingRequest> wanted = setting_in_path(request);
   if (!wanted) return wanted;
-  Result<JsonValue> body = read_json(request.body, {});
-  if (!body) return fail(body);
-  const JsonPointer root;
-  const Result<JsonValue::Object*> object = expect_object(root, *body);
-  if (!object) return fail(object);
-  std::optional<Error> error;
-  for (JsonMember& member : **object) {
-    const JsonPointer field = root.at(member.name);
-    if (member.name == "value")
-      store(expect_setting_value(field, member.value), wanted->value, error);
-    else if (member.name == "content")
-      store(expect_string(field, member.value), wanted->content, error);
-    else
-      return unknown_field(root, member.name, "value, content");
-    if (error) return fail(std::move(*error));
-  }
-  if (!wanted->value) return malformed(root, "needs the field \"value\".");
+  const Result<void> decoded = decode_body(request.body, {},
+                                           {{"value", wanted->value, expect_setting_value},
+                                            {"content", wanted->content, expect_string}});
+  if (!decoded) return fail(decoded);
+  if (!wanted->value) return malformed({}, "needs the field \"value\".");
   return wanted;
 }
 

@@ -41,39 +41,23 @@ Result<std::string> decode_password(const JsonPointer& place, JsonValue& value) 
 
 Result<std::string> decode_new_password(JsonValue& body) {
   const JsonPointer root;
-  Result<JsonValue::Object*> object = expect_object(root, body);
-  if (!object) return fail(object);
-  Result<std::string> password = malformed(root, "needs the field \"password\".");
-  for (JsonMember& member : **object) {
-    if (member.name != "password") return unknown_field(root, member.name, "password");
-    password = decode_password(root.at(member.name), member.value);
-  }
+  std::string password;
+  if (auto decoded = decode_fields(root, body, {{"password", password, decode_password}}); !decoded)
+    return fail(decoded);
+  if (password.empty()) return malformed(root, "needs the field \"password\".");
   return password;
 }
 
 Result<UserRequest> decode_user(JsonValue& body) {
-  const JsonPointer root;
-  Result<JsonValue::Object*> object = expect_object(root, body);
-  if (!object) return fail(object);
   UserRequest request;
-  std::optional<Error> error;
-  for (JsonMember& member : **object) {
-    const JsonPointer place = root.at(member.name);
-    if (member.name == "role") {
-      store(decode_role(place, member.value), request.in_main.role, error);
-    } else if (member.name == "tables") {
-      store(decode_table_access(place, member.value), request.in_main.tables, error);
-    } else if (member.name == "databases") {
-      store(decode_grants(place, member.value), request.databases, error);
-    } else if (member.name == "limits") {
-      store(decode_limits(place, member.value), request.limits, error);
-    } else if (member.name == "password") {
-      store(decode_password(place, member.value), request.password, error);
-    } else {
-      return unknown_field(root, member.name, "role, tables, databases, limits, password");
-    }
-    if (error) return fail(std::move(*error));
-  }
+  const Result<void> decoded =
+      decode_fields({}, body,
+                    {{"role", request.in_main.role, decode_role},
+                     {"tables", request.in_main.tables, decode_table_access},
+                     {"databases", request.databases, decode_grants},
+                     {"limits", request.limits, decode_limits},
+                     {"password", request.password, decode_password}});
+  if (!decoded) return fail(decoded);
   return request;
 }
 

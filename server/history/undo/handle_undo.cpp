@@ -31,35 +31,20 @@ struct UndoBody {
 
 Result<UndoBody> decode_undo(const ApiLimits& limits, const HttpRequest& request) {
   if (auto known = check_query_parameters(request, {"integers"}); !known) return fail(known);
-  Result<JsonValue> json = read_json(request.body, limits.json);
-  if (!json) return fail(json);
-  const JsonPointer root;
-  const Result<JsonValue::Object*> object = expect_object(root, *json);
-  if (!object) return fail(object);
   UndoBody body;
-  std::optional<Error> error;
-  store(integer_style(request), body.undo.integers, error);
-  for (auto& [name, value] : **object) {
-    const JsonPointer place = root.at(name);
-    if (name == "transaction_id") {
-      store(expect_string(place, value), body.undo.transaction_id, error);
-    } else if (name == "index") {
-      store(expect_integer(place, value, 0, std::numeric_limits<std::int64_t>::max()), body.index,
-            error);
-    } else if (name == "dry_run") {
-      store(expect_boolean(place, value), body.undo.options.is_dry_run, error);
-    } else if (name == "skip_conflicts") {
-      store(expect_boolean(place, value), body.undo.options.skips_conflicts, error);
-    } else if (name == "trust_keys") {
-      store(expect_boolean(place, value), body.undo.options.trusts_keys, error);
-    } else if (name == "timeout_ms") {
-      store(expect_timeout(place, value, limits.core), body.timeout, error);
-    } else {
-      return unknown_field(
-          root, name, "transaction_id, index, dry_run, skip_conflicts, trust_keys, timeout_ms");
-    }
-  }
-  if (error) return fail(std::move(*error));
+  const Result<void> decoded =
+      decode_body(request.body, limits.json,
+                  {{"transaction_id", body.undo.transaction_id, expect_string},
+                   {"index", body.index, expect_integer, 0, INT64_MAX},
+                   {"dry_run", body.undo.options.is_dry_run, expect_boolean},
+                   {"skip_conflicts", body.undo.options.skips_conflicts, expect_boolean},
+                   {"trust_keys", body.undo.options.trusts_keys, expect_boolean},
+                   {"timeout_ms", body.timeout, expect_timeout, std::cref(limits.core)}});
+  if (!decoded) return fail(decoded);
+  const Result<IntegerStyle> integers = integer_style(request);
+  if (!integers) return fail(integers);
+  body.undo.integers = *integers;
+  const JsonPointer root;
   const std::string& id = body.undo.transaction_id;
   if (id.empty() || id.size() > kMaxTransactionIdBytes)
     return malformed(root.at("transaction_id"), "must be the id of a transaction.");

@@ -55,35 +55,24 @@ Result<IntegerStyle> expect_integer_style(const JsonPointer& place, JsonValue& v
 }  // namespace
 
 Result<WebhookRequest> decode_webhook_request(std::string_view text, const JsonLimits& limits) {
-  Result<JsonValue> body = read_json(text, limits);
-  if (!body) return fail(body);
-  const JsonPointer root;
-  const Result<JsonValue::Object*> object = expect_object(root, *body);
-  if (!object) return fail(object);
   WebhookRequest request;
-  std::optional<Error> error;
-  for (auto& [name, value] : **object) {
-    const JsonPointer place = root.at(name);
-    if (name == "url") {
-      store(expect_string(place, value), request.url, error);
-    } else if (name == "tables") {
-      store(expect_table_names(place, value), request.tables, error);
-    } else if (name == "secret") {
-      store(expect_secret(place, value), request.secret, error);
-    } else if (name == "after") {
-      store(expect_after(place, value), request.after, error);
-      request.skips_to_now = !request.after;
-      if (const auto* const position = value.as<std::string>())
-        request.after_mark = mark_in(*position);
-    } else if (name == "integers") {
-      store(expect_integer_style(place, value), request.integers, error);
-    } else if (name == "part_bytes") {
-      store(expect_integer(place, value, kMinPartBytes, kMaxPartBytes), request.part_bytes, error);
-    } else {
-      return unknown_field(root, name, "url, tables, secret, after, integers, part_bytes");
-    }
-    if (error) return fail(std::move(*error));
-  }
+  const auto take_after = [&request](const JsonPointer& place, JsonValue& value) {
+    auto after = expect_after(place, value);
+    request.skips_to_now = after && !*after;
+    if (const auto* const position = value.as<std::string>())
+      request.after_mark = mark_in(*position);
+    return after;
+  };
+  const Result<void> decoded = decode_body(
+      text, limits,
+      {{"url", request.url, expect_string},
+       {"tables", request.tables, expect_table_names},
+       {"secret", request.secret, expect_secret},
+       {"after", request.after, take_after},
+       {"integers", request.integers, expect_integer_style},
+       {"part_bytes", request.part_bytes, expect_integer, kMinPartBytes, kMaxPartBytes}});
+  if (!decoded) return fail(decoded);
+  const JsonPointer root;
   if (request.url.empty()) return malformed(root.at("url"), "is required.");
   return request;
 }
