@@ -1,12 +1,13 @@
 // Reads and changes what the cluster knows about one database. It leads to no other database.
 //
-// Threads and callbacks: as for Database.
+// It must outlive its coroutines.
 #pragma once
 
 #include <utility>
 
 #include "core/coordinator/cluster.hpp"
 #include "core/coordinator/database_directory.hpp"
+#include "server/http/await_result.hpp"
 
 namespace quorate {
 
@@ -17,9 +18,10 @@ class CatalogEntry {
       : cluster_(cluster), directory_(directory), id_(id) {}
 
   // See Cluster::verify().
-  void verify(WriteOptions options, Database::Callback<VerifyReport> done) const {
+  boost::asio::awaitable<Result<VerifyReport>> verify(WriteOptions options) const {
     options.database = id_;
-    cluster_.verify(std::move(options), std::move(done));
+    auto start = [&](auto done) { cluster_.verify(options, std::move(done)); };
+    co_return co_await await_result<VerifyReport>(options.deadline, start);
   }
 
   // Error of the others: database_gone().
@@ -29,34 +31,36 @@ class CatalogEntry {
     return directory_ == nullptr ? DatabaseInfo() : directory_->known_database(id_);
   }
   // Linearizable.
-  void describe(WriteOptions options, Database::Callback<DatabaseInfo> done) const {
-    if (directory_ == nullptr) return done(DatabaseInfo());
-    directory_->list_databases({.ids = std::vector{id_}}, std::move(options),
-                               [done = std::move(done)](Result<DatabasePage> page) mutable {
-                                 if (!page) return done(fail(page));
-                                 if (page->databases.empty()) return done(fail(database_gone()));
-                                 done(std::move(page->databases.front()));
-                               });
+  boost::asio::awaitable<Result<DatabaseInfo>> describe(WriteOptions options) const {
+    if (directory_ == nullptr) co_return DatabaseInfo();
+    Result<DatabasePage> page = co_await await_call(*directory_, &DatabaseDirectory::list_databases,
+                                                    {.ids = std::vector{id_}}, std::move(options));
+    if (!page) co_return fail(page);
+    if (page->databases.empty()) co_return fail(database_gone());
+    co_return std::move(page->databases.front());
   }
   // Changes the settings that `change` has.
-  void update(CatalogChange change, WriteOptions options,
-              Database::Callback<DatabaseInfo> done) const {
+  boost::asio::awaitable<Result<DatabaseInfo>> update(CatalogChange change,
+                                                      Deadline deadline) const {
     if (directory_ == nullptr)
-      return done(fail(ErrorCode::not_supported, "This database has no settings."));
+      co_return fail(ErrorCode::not_supported, "This database has no settings.");
     change.kind = CatalogChange::Kind::update;
     change.id = id_;
-    directory_->change_catalog(std::move(change), std::move(options), std::move(done));
+    co_return co_await await_call(*directory_, &DatabaseDirectory::change_catalog,
+                                  std::move(change), {.deadline = deadline});
   }
-  // Asks the leader about the mount that owns the database, or with 0 about all.
-  void find_mount(MountId mount, WriteOptions options, Database::Callback<MountList> done) const {
-    if (directory_ == nullptr) return done(MountList());
-    directory_->call_mounts({.id = mount}, std::move(options), std::move(done));
+  // Asks the leader about the mount that owns the database, or with 0 about all. The list is empty
+  // if the mount has no report.
+  boost::asio::awaitable<Result<MountList>> find_mount(MountId mount, Deadline deadline) const {
+    if (directory_ == nullptr) co_return MountList();
+    co_return co_await await_call(*directory_, &DatabaseDirectory::call_mounts, {.id = mount},
+                                  {.deadline = deadline});
   }
   // See MountsCall::succeeds.
-  void name_successor(MountId mount, WriteOptions options,
-                      Database::Callback<MountList> done) const {
-    if (directory_ == nullptr) return done(MountList());
-    directory_->call_mounts({.id = mount, .succeeds = id_}, std::move(options), std::move(done));
+  boost::asio::awaitable<Result<MountList>> name_successor(MountId mount, Deadline deadline) const {
+    if (directory_ == nullptr) co_return MountList();
+    co_return co_await await_call(*directory_, &DatabaseDirectory::call_mounts,
+                                  {.id = mount, .succeeds = id_}, {.deadline = deadline});
   }
 
  private:

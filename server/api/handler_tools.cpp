@@ -118,6 +118,11 @@ boost::asio::awaitable<Result<WriteReceipt>> write_transaction(Database& databas
   return await_result<WriteReceipt>(deadline, std::move(start));
 }
 
+boost::asio::awaitable<Result<ClusterStatus>> read_status(Cluster& cluster, WriteOptions options) {
+  auto start = [&](auto done) { cluster.status(options, std::move(done)); };
+  co_return co_await await_result<ClusterStatus>(options.deadline, start);
+}
+
 std::string client_name(const HttpRequest& request) {
   return std::to_string(request.database_id) + " " +
          (request.context.user.empty() ? request.client : request.context.user);

@@ -46,6 +46,11 @@ inline Deadline deadline_after(std::chrono::milliseconds timeout) {
   return std::chrono::steady_clock::now() + timeout;
 }
 
+// Returns the options of a call for this request, with the default timeout.
+inline WriteOptions default_options(const CoreLimits& limits, const HttpRequest& request) {
+  return {.deadline = deadline_after(limits.default_timeout), .context = request.context};
+}
+
 // Like read_json(), but lets other connections run while it parses a large body. The body must
 // outlive the coroutine.
 boost::asio::awaitable<Result<JsonValue>> read_body(std::string_view body, JsonLimits limits,
@@ -76,6 +81,9 @@ boost::asio::awaitable<Result<QueryResponse>> query_database(const DatabaseAcces
 boost::asio::awaitable<Result<WriteReceipt>> write_transaction(Database& database,
                                                                Transaction transaction,
                                                                WriteOptions options);
+
+// See Cluster::status().
+boost::asio::awaitable<Result<ClusterStatus>> read_status(Cluster& cluster, WriteOptions options);
 
 // For SharedSlots: the user or, without one, the address. A backend may serve many tenants, so it
 // is another client in each database.

@@ -36,11 +36,8 @@ boost::asio::awaitable<Result<MountList>> call_mounts(const ClusterServices& ser
                                                       std::chrono::milliseconds time) {
   const Result<DatabaseDirectory*> directory = services.databases.directory();
   if (!directory) co_return fail(directory);
-  const Deadline deadline = deadline_after(time);
-  auto start = [&](Database::Callback<MountList> done) {
-    (*directory)->call_mounts(std::move(call), {.deadline = deadline}, std::move(done));
-  };
-  co_return co_await await_result<MountList>(deadline, std::move(start));
+  co_return co_await await_call(**directory, &DatabaseDirectory::call_mounts, std::move(call),
+                                {.deadline = deadline_after(time)});
 }
 
 boost::asio::awaitable<Result<std::vector<MountReport>>> list_mounts(

@@ -115,13 +115,10 @@ ServedDatabases::Handle ServedDatabases::known(std::string_view name) {
 boost::asio::awaitable<Result<ServedDatabases::Handle>> ServedDatabases::look_up(
     std::string name, const RequestContext& context) {
   const Deadline deadline = deadline_after(limits_.core.default_timeout);
-  auto start = [&](Database::Callback<DatabasePage> done) {
-    directory_->list_databases(
-        {.name = name},
-        {.deadline = deadline, .context = {.id = context.id, .trace = context.trace}},
-        std::move(done));
-  };
-  const Result<DatabasePage> page = co_await await_result<DatabasePage>(deadline, std::move(start));
+  const WriteOptions options{.deadline = deadline,
+                             .context = {.id = context.id, .trace = context.trace}};
+  const Result<DatabasePage> page =
+      co_await await_call(*directory_, &DatabaseDirectory::list_databases, {.name = name}, options);
   if (!page) co_return fail(page);
   co_return page->databases.empty() ? stand_in() : serve(page->databases.front());
 }

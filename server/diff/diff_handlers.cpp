@@ -8,8 +8,8 @@
 #include <string>
 #include <utility>
 
-#include "server/api/database_description.hpp"
 #include "server/api/handler_tools.hpp"
+#include "server/api/served_database.hpp"
 #include "server/backup/restoring/past_database.hpp"
 #include "server/diff/diff_job.hpp"
 #include "server/diff/diff_workers.hpp"
@@ -115,7 +115,7 @@ HandlerResult stream_from_backup(const ServedDatabase& served, const HttpRequest
     co_return needs_http_1_1(request, "The response is streamed, which needs HTTP/1.1.");
   const WriteOptions options{.deadline = deadline_after(served.limits.core.default_timeout),
                              .context = request.context};
-  Result<DatabaseInfo> database = co_await describe_served(served, options);
+  Result<DatabaseInfo> database = co_await served.entry.describe(options);
   if (!database) co_return fail(database);
   database->name = served.name;
   const Result<DiffRequest> wanted = decode_diff_request(request, kind, database->is_volume);

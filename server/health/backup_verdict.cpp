@@ -55,11 +55,9 @@ boost::asio::awaitable<std::optional<std::size_t>> judge_backup_settings(
   if (process.running.config().member.id.empty() || settings.has_backup_target) co_return hindered;
   if (!health.can_read.is_ok()) co_return std::nullopt;
   const Deadline deadline = std::chrono::steady_clock::now() + kRosterReadTime;
-  auto start = [&process, deadline](Database::Callback<QueryResponse> done) {
-    process.main.query(to_query(HistoryQuery{.wants_notes = true}), {.deadline = deadline},
-                       std::move(done));
-  };
-  Result<QueryResponse> read = co_await await_result<QueryResponse>(deadline, std::move(start));
+  Result<QueryResponse> read =
+      co_await await_call(process.main, &Database::query,
+                          to_query(HistoryQuery{.wants_notes = true}), {.deadline = deadline});
   if (!read) co_return std::nullopt;
   const Result<HistoryPage> page = history_page_in(std::move(read->result));
   if (!page) co_return std::nullopt;

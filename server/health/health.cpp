@@ -30,12 +30,9 @@ boost::asio::awaitable<Verdict> judge_reads_until(JudgedProcess process, Deadlin
     co_return Verdict{.reason = reason_of_unreadiness(ready.error()),
                       .detail = ready.error().message};
   }
-  auto start = [&process, deadline](Database::Callback<QueryResponse> done) {
-    process.main.query({.kind = QueryKind::schema, .sql = "_cluster_meta", .deadline = deadline},
-                       {.deadline = deadline}, std::move(done));
-  };
+  const Query schema{.kind = QueryKind::schema, .sql = "_cluster_meta", .deadline = deadline};
   const Result<QueryResponse> read =
-      co_await await_result<QueryResponse>(deadline, std::move(start));
+      co_await await_call(process.main, &Database::query, schema, {.deadline = deadline});
   if (read && std::chrono::steady_clock::now() <= deadline) co_return Verdict();
   const ErrorCode code = read ? ErrorCode::deadline_exceeded : read.error().code;
   const bool lacks_leader = code == ErrorCode::no_leader || code == ErrorCode::leadership_lost;

@@ -6,6 +6,7 @@
 #include <boost/asio/awaitable.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/use_awaitable.hpp>
+#include <functional>
 #include <memory>
 #include <type_traits>
 #include <utility>
@@ -64,6 +65,20 @@ boost::asio::awaitable<Result<T>> await_result(Deadline deadline, Start start) {
   co_return co_await boost::asio::async_initiate<const boost::asio::use_awaitable_t<>,
                                                  void(Result<T>)>(initiate,
                                                                   boost::asio::use_awaitable);
+}
+
+// Calls a method of the core, such as Cluster::set_mode(), and waits for its callback like
+// await_result(), until the deadline of `options`. `service` must outlive the wait.
+template <typename Service, typename Argument, typename Options, typename T>
+boost::asio::awaitable<Result<T>> await_call(
+    Service& service,
+    void (Service::*method)(Argument, Options, std::move_only_function<void(Result<T>)>),
+    std::type_identity_t<Argument> argument, std::type_identity_t<Options> options) {
+  const Deadline deadline = options.deadline;
+  return await_result<T>(deadline, [&service, method, argument = std::move(argument),
+                                    options = std::move(options)](auto done) mutable {
+    (service.*method)(std::move(argument), std::move(options), std::move(done));
+  });
 }
 
 }  // namespace quorate

@@ -100,7 +100,7 @@ HandlerResult get_lease(const ServedDatabase& served, const HttpRequest& request
   if (!owner) co_return fail(owner);
   JsonTree json{{"is_owned", owner->mount != 0}};
   if (owner->mount == 0) co_return HttpResponse{.body = to_text(json)};
-  const Result<MountList> reports = co_await find_report(served, owner->mount, deadline);
+  const Result<MountList> reports = co_await served.entry.find_mount(owner->mount, deadline);
   if (!reports) co_return fail(reports);
   json["host"] = owner->host;
   if (!reports->mounts.empty()) json["directory"] = reports->mounts.front().directory;

@@ -6,7 +6,6 @@
 #include "base/util/error_reason.hpp"
 #include "base/util/whole_number.hpp"
 #include "server/api/handler_tools.hpp"
-#include "server/http/await_result.hpp"
 #include "server/json/request_fields.hpp"
 
 namespace quorate {
@@ -37,14 +36,6 @@ HttpResponse response_with_bytes(std::string bytes) {
   return {.content_type = "application/octet-stream", .body = std::move(bytes)};
 }
 
-boost::asio::awaitable<Result<MountList>> find_report(const ServedDatabase& served, MountId mount,
-                                                      Deadline deadline) {
-  auto start = [&](Database::Callback<MountList> done) {
-    served.entry.find_mount(mount, {.deadline = deadline}, std::move(done));
-  };
-  co_return co_await await_result<MountList>(deadline, std::move(start));
-}
-
 std::int64_t silence_ms(const MountList& found) {
   return found.mounts.empty() ? found.others_silent_ms : found.mounts.front().silent_ms;
 }
@@ -52,7 +43,7 @@ std::int64_t silence_ms(const MountList& found) {
 boost::asio::awaitable<Result<bool>> has_lease_ended(const ServedDatabase& served, PageOwner owner,
                                                      Deadline deadline) {
   if (owner.mount == 0) co_return true;
-  const Result<MountList> list = co_await find_report(served, owner.mount, deadline);
+  const Result<MountList> list = co_await served.entry.find_mount(owner.mount, deadline);
   if (!list) co_return fail(list);
   co_return silence_ms(*list) > owner.lease_ms;
 }

@@ -23,10 +23,7 @@ Result<Deadline> deadline_of_binary(const ServedDatabase& served, const HttpRequ
                                     std::chrono::milliseconds longest);
 HttpResponse response_with_bytes(std::string bytes);
 
-// Asks the leader for a mount's last report. The list is empty if it has none.
-boost::asio::awaitable<Result<MountList>> find_report(const ServedDatabase& served, MountId mount,
-                                                      Deadline deadline);
-// For at least how long that mount has not reported.
+// For at least how long a mount has not reported, by the result of CatalogEntry::find_mount().
 std::int64_t silence_ms(const MountList& found);
 
 // Asks the leader. Returns true if there is no owner.

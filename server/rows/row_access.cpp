@@ -106,12 +106,8 @@ RowAnswer<HttpResponse> refuse_unless_applied(const DatabaseAccess& access,
   if (!key || !*key || request.method == HttpMethod::get || is_retryable(error.code) ||
       error.outcome != Outcome::not_applied)
     co_return fail(std::move(error));
-  const Deadline deadline = deadline_after(access.limits.default_timeout);
-  auto start = [&](Database::Callback<KeyState> done) {
-    access.database.find_key(**key, {.deadline = deadline, .context = request.context},
-                             std::move(done));
-  };
-  const Result<KeyState> state = co_await await_result<KeyState>(deadline, std::move(start));
+  const Result<KeyState> state = co_await await_call(access.database, &Database::find_key, **key,
+                                                     default_options(access.limits, request));
   using State = KeyState::State;
   if (state ? state->state == State::in_doubt : is_retryable(state.error().code))
     error.outcome = Outcome::unknown;

@@ -70,7 +70,7 @@ HandlerResult post_volume_move(const ClusterServices& services, const HttpReques
   const auto found = co_await volume::find_named_volume(services, request, std::move(name));
   if (!found) co_return fail(found);
   const ServedDatabase& served = *found->served;
-  const Result<MountList> reports = co_await find_report(served, 0, found->options.deadline);
+  const Result<MountList> reports = co_await served.entry.find_mount(0, found->options.deadline);
   if (!reports) co_return fail(reports);
   if (auto possible =
           check_can_move(found->state, reports_of(*reports, served.access.id), *successor);

@@ -84,9 +84,7 @@ HandlerResult get_volume_file(const ServedDatabase& served, const HttpRequest& r
   if (!path) co_return fail(path);
   if (!request.http_1_1)
     co_return needs_http_1_1(request, "A file is streamed, which needs HTTP/1.1.");
-  volume::VolumeAccess access(
-      served,
-      {.deadline = deadline_after(served.limits.core.default_timeout), .context = request.context});
+  volume::VolumeAccess access(served, default_options(served.limits.core, request));
   Result<volume::InodeRow> inode = co_await volume::find_by_path(access, *path);
   if (!inode) co_return fail(inode);
   if (!S_ISREG(inode->mode))

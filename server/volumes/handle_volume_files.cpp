@@ -38,9 +38,7 @@ HandlerResult list_directory(const ServedDatabase& served, const HttpRequest& re
   if (!path) co_return fail(path);
   const Result<std::string> after = volume::name_in_query(request, "after", volume::kMaxNameBytes);
   if (!after) co_return fail(after);
-  volume::VolumeAccess access(
-      served,
-      {.deadline = deadline_after(served.limits.core.default_timeout), .context = request.context});
+  volume::VolumeAccess access(served, default_options(served.limits.core, request));
   const Result<volume::InodeRow> directory = co_await volume::find_by_path(access, *path);
   if (!directory) co_return fail(directory);
   if (!S_ISDIR(directory->mode))

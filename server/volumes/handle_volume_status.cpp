@@ -10,7 +10,6 @@
 #include "server/api/handler_tools.hpp"
 #include "server/api/mount_list.hpp"
 #include "server/backup/format/backup_catalog.hpp"
-#include "server/http/await_result.hpp"
 #include "server/volumes/volume_handlers.hpp"
 #include "server/volumes/volume_verdict.hpp"
 
@@ -76,13 +75,8 @@ JsonTree volume_json(const volume::VolumeStatus& status) {
 
 HandlerResult get_volume(const ServedDatabase& served, const HttpRequest& request) {
   if (auto known = check_query_parameters(request, {}); !known) co_return fail(known);
-  const WriteOptions options{.deadline = deadline_after(served.limits.core.default_timeout),
-                             .context = request.context};
-  auto start = [&](Database::Callback<MountList> done) {
-    served.entry.find_mount(0, {.deadline = options.deadline}, std::move(done));
-  };
-  const Result<MountList> reports =
-      co_await await_result<MountList>(options.deadline, std::move(start));
+  const WriteOptions options = default_options(served.limits.core, request);
+  const Result<MountList> reports = co_await served.entry.find_mount(0, options.deadline);
   if (!reports) co_return fail(reports);
   const volume::VolumeStatus status =
       co_await volume::read_volume_status(served, *reports, options);

@@ -17,8 +17,7 @@ boost::asio::awaitable<Result<NamedVolume>> find_named_volume(const ClusterServi
   if (!info->is_volume) co_return fail(not_a_volume("The database " + *name + " is not a volume."));
   NamedVolume volume{.served = services.databases.serve(*info),
                      .state = {},
-                     .options = {.deadline = deadline_after(services.limits.core.default_timeout),
-                                 .context = request.context}};
+                     .options = default_options(services.limits.core, request)};
   VolumeAccess access(*volume.served, volume.options);
   Result<VolumeState> state = co_await access.read_state();
   if (!state) co_return fail(state);

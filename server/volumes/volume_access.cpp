@@ -7,9 +7,9 @@
 #include "core/commands/command.hpp"
 #include "protocol/pages/page_query.hpp"
 #include "protocol/volumes/volume_rules.hpp"
-#include "server/api/database_description.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/mount_list.hpp"
+#include "server/api/served_database.hpp"
 #include "server/mounts/mount_requests.hpp"
 
 namespace quorate::volume {
@@ -19,7 +19,7 @@ using boost::asio::awaitable;
 awaitable<Result<DatabaseInfo>> VolumeAccess::find() {
   std::optional<DatabaseInfo> known = served_.entry.known();
   if (known && known->is_volume) co_return std::move(*known);
-  Result<DatabaseInfo> info = co_await describe_served(served_, options_);
+  Result<DatabaseInfo> info = co_await served_.entry.describe(options_);
   if (!info || info->is_volume) co_return info;
   co_return fail(not_a_volume("The database " + served_.name + " is not a volume."));
 }
@@ -89,7 +89,7 @@ awaitable<Result<StepOutcome>> VolumeAccess::take(TakeStep step) {
 }
 
 awaitable<Result<bool>> VolumeAccess::has_other_successor(MountId mount) {
-  const Result<MountList> reports = co_await find_report(served_, 0, options_.deadline);
+  const Result<MountList> reports = co_await served_.entry.find_mount(0, options_.deadline);
   if (!reports) co_return fail(reports);
   co_return std::ranges::any_of(reports_of(*reports, served_.access.id), [mount](const auto& host) {
     return host.is_successor && host.id != mount && host.mode == "standby" && !is_silent(host) &&
@@ -100,11 +100,8 @@ awaitable<Result<bool>> VolumeAccess::has_other_successor(MountId mount) {
 awaitable<Result<StepOutcome>> VolumeAccess::name_successor(SuccessorStep step) {
   const Result<VolumeState> state = co_await read_state();
   if (!state) co_return fail(state);
-  auto start = [&](Database::Callback<MountList> done) {
-    served_.entry.name_successor(step.mount, {.deadline = options_.deadline}, std::move(done));
-  };
   const Result<MountList> reports =
-      co_await await_result<MountList>(options_.deadline, std::move(start));
+      co_await served_.entry.name_successor(step.mount, options_.deadline);
   if (!reports) co_return fail(reports);
   StepOutcome outcome{.state = *state};
   if (std::ranges::none_of(reports_of(*reports, served_.access.id), &MountReport::is_successor))
@@ -141,11 +138,7 @@ awaitable<Result<void>> VolumeAccess::check_is_empty() {
 
 // It has no login, because an admin of this database may do it, although it changes the catalog.
 awaitable<Result<DatabaseInfo>> VolumeAccess::mark(bool is_volume) {
-  auto start = [&](Database::Callback<DatabaseInfo> done) {
-    served_.entry.update({.is_volume = is_volume}, {.deadline = options_.deadline},
-                         std::move(done));
-  };
-  co_return co_await await_result<DatabaseInfo>(options_.deadline, std::move(start));
+  return served_.entry.update({.is_volume = is_volume}, options_.deadline);
 }
 
 }  // namespace quorate::volume

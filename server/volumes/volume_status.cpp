@@ -40,13 +40,9 @@ boost::asio::awaitable<Result<VolumeStatusPage>> list_volume_statuses(
   const Result<DatabaseDirectory*> directory = services.databases.directory();
   if (!directory) co_return fail(directory);
   const WriteOptions options{.deadline = deadline_after(time)};
-  auto start = [&](Database::Callback<DatabasePage> done) {
-    (*directory)
-        ->list_databases({.after = after, .limit = kMaxVolumesInPage, .only_volumes = true},
-                         options, std::move(done));
-  };
+  const DatabaseFilter filter{.after = after, .limit = kMaxVolumesInPage, .only_volumes = true};
   const Result<DatabasePage> listed =
-      co_await await_result<DatabasePage>(options.deadline, std::move(start));
+      co_await await_call(**directory, &DatabaseDirectory::list_databases, filter, options);
   if (!listed) co_return fail(listed);
   if (listed->databases.empty()) co_return VolumeStatusPage();
   const Result<MountList> reports = co_await call_mounts(services, {}, time);

@@ -26,35 +26,33 @@ std::unexpected<Error> no_user(const std::string& name) {
   return fail(ErrorCode::not_found, "There is no user " + name + ".");
 }
 
-boost::asio::awaitable<Result<SharedAccounts>> known_accounts(const Cluster& cluster,
-                                                              const CoreLimits& limits) {
+boost::asio::awaitable<Result<SharedAccounts>> known_accounts(const ClusterServices& services) {
   SharedAccounts known;
-  const auto look = [&] { return (known = cluster.known_accounts()) != nullptr; };
-  co_await async_poll_until(deadline_after(limits.default_timeout), kLookTime, look);
+  const auto look = [&] { return (known = services.process.cluster.known_accounts()) != nullptr; };
+  co_await async_poll_until(deadline_after(services.limits.core.default_timeout), kLookTime, look);
   if (known) co_return known;
   co_return fail(ErrorCode::node_unavailable,
                  "This process has not heard from a leader yet, so it does not know the users.");
 }
 
-boost::asio::awaitable<Result<SharedAccounts>> current_accounts(Cluster& cluster,
-                                                                const CoreLimits& limits) {
-  const auto ask = [&cluster](auto done) { cluster.latest_accounts(std::move(done)); };
+boost::asio::awaitable<Result<SharedAccounts>> current_accounts(const ClusterServices& services) {
+  const auto ask = [&](auto done) { services.process.cluster.latest_accounts(std::move(done)); };
   // Without a leader, the change that follows fails with the reason.
-  [[maybe_unused]] const Result<SharedAccounts> latest =
-      co_await await_result<SharedAccounts>(deadline_after(limits.default_timeout), ask);
-  co_return co_await known_accounts(cluster, limits);
+  [[maybe_unused]] const Result<SharedAccounts> latest = co_await await_result<SharedAccounts>(
+      deadline_after(services.limits.core.default_timeout), ask);
+  co_return co_await known_accounts(services);
 }
 
-boost::asio::awaitable<Result<std::uint64_t>> change_accounts(ServerProcess& process,
-                                                              const CoreLimits& limits,
+boost::asio::awaitable<Result<std::uint64_t>> change_accounts(const ClusterServices& services,
                                                               const HttpRequest& request,
                                                               AccountsEdit change,
                                                               ChangePermission permission) {
-  const Deadline deadline = deadline_after(limits.default_timeout);
+  const Deadline deadline = deadline_after(services.limits.core.default_timeout);
+  ServerProcess& process = services.process;
   RequestContext context = request.context;
   if (permission == ChangePermission::checked_by_change) context.login = {};
   while (true) {
-    const Result<SharedAccounts> known = co_await known_accounts(process.cluster, limits);
+    const Result<SharedAccounts> known = co_await known_accounts(services);
     if (!known) co_return fail(known);
     // After the accounts were read, so that a change that ends the client's rights is not missed.
     if (auto permitted = co_await check_still_permitted(process.authenticator, request); !permitted)

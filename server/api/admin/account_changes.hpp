@@ -10,7 +10,7 @@
 
 #include "core/cluster/accounts.hpp"
 #include "core/cluster/cluster_config.hpp"
-#include "server/api/server_process.hpp"
+#include "server/api/cluster_services.hpp"
 #include "server/http/http_message.hpp"
 
 namespace quorate {
@@ -18,11 +18,9 @@ namespace quorate {
 using SharedAccounts = std::shared_ptr<const Accounts>;
 
 // Waits for a leader, because this process may just have been started. Error: node_unavailable.
-boost::asio::awaitable<Result<SharedAccounts>> known_accounts(const Cluster& cluster,
-                                                              const CoreLimits& limits);
+boost::asio::awaitable<Result<SharedAccounts>> known_accounts(const ClusterServices& services);
 // Also asks the leader for changes that this process has not seen yet.
-boost::asio::awaitable<Result<SharedAccounts>> current_accounts(Cluster& cluster,
-                                                                const CoreLimits& limits);
+boost::asio::awaitable<Result<SharedAccounts>> current_accounts(const ClusterServices& services);
 
 // The error for a name that no user has: not_found.
 std::unexpected<Error> no_user(const std::string& name);
@@ -39,7 +37,7 @@ using AccountsEdit = std::function<Result<AccountsChange>(const Accounts&)>;
 // Applies the change to the latest accounts, and again if somebody else changes them meanwhile.
 // Returns its index once this process knows the result.
 boost::asio::awaitable<Result<std::uint64_t>> change_accounts(
-    ServerProcess& process, const CoreLimits& limits, const HttpRequest& request,
-    AccountsEdit change, ChangePermission permission = ChangePermission::admin);
+    const ClusterServices& services, const HttpRequest& request, AccountsEdit change,
+    ChangePermission permission = ChangePermission::admin);
 
 }  // namespace quorate

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "server/http/async_waiting.hpp"
-#include "server/http/await_result.hpp"
 
 namespace quorate {
 namespace {
@@ -17,12 +16,8 @@ constexpr std::chrono::milliseconds kFollowPause{20};
 // Returns the data nodes that run and have applied `index`, as the leader sees them. One that has
 // not reported yet, as just after an election, counts as being at 0.
 boost::asio::awaitable<std::set<std::string>> nodes_at(Cluster& cluster, std::uint64_t index) {
-  const Deadline deadline = deadline_after(kFollowTime);
-  auto start = [&](Cluster::Callback<ClusterStatus> done) {
-    cluster.status({.deadline = deadline}, std::move(done));
-  };
   const Result<ClusterStatus> status =
-      co_await await_result<ClusterStatus>(deadline, std::move(start));
+      co_await read_status(cluster, {.deadline = deadline_after(kFollowTime)});
   std::set<std::string> ids;
   if (!status) co_return ids;
   for (const NodeStatus& node : status->nodes) {

@@ -182,12 +182,8 @@ awaitable<Result<std::string>> fork_before_restore(const ClusterServices& servic
 awaitable<Result<void>> check_has_copies(const ClusterServices& services) {
   if (!std::ranges::all_of(services.running.config().nodes, &NodeConfig::witness))
     co_return Result<void>();
-  const Deadline deadline = deadline_after(services.limits.core.default_timeout);
-  auto start = [&](Cluster::Callback<ClusterStatus> done) {
-    services.process.cluster.status({.deadline = deadline}, std::move(done));
-  };
-  const Result<ClusterStatus> status =
-      co_await await_result<ClusterStatus>(deadline, std::move(start));
+  const Result<ClusterStatus> status = co_await read_status(
+      services.process.cluster, {.deadline = deadline_after(services.limits.core.default_timeout)});
   std::string message =
       "This server is a witness, and has no data to fork. Send the request to a data node";
   if (status) {
@@ -213,13 +209,9 @@ awaitable<Result<DatabaseInfo>> change_catalog(const ClusterServices& services,
                                                const HttpRequest& request, CatalogChange change) {
   const Result<DatabaseDirectory*> directory = services.databases.directory();
   if (!directory) co_return fail(directory);
-  const Deadline deadline = deadline_after(services.limits.core.default_timeout);
-  auto start = [&](Database::Callback<DatabaseInfo> done) {
-    (*directory)
-        ->change_catalog(std::move(change), {.deadline = deadline, .context = request.context},
-                         std::move(done));
-  };
-  Result<DatabaseInfo> changed = co_await await_result<DatabaseInfo>(deadline, std::move(start));
+  Result<DatabaseInfo> changed =
+      co_await await_call(**directory, &DatabaseDirectory::change_catalog, std::move(change),
+                          default_options(services.limits.core, request));
   // await_result() takes an overdue call for a read.
   if (!changed && changed.error().code == ErrorCode::deadline_exceeded)
     changed.error().outcome = Outcome::unknown;
@@ -230,13 +222,8 @@ awaitable<Result<DatabasePage>> read_catalog(const ClusterServices& services,
                                              const HttpRequest& request, DatabaseFilter filter) {
   const Result<DatabaseDirectory*> directory = services.databases.directory();
   if (!directory) co_return fail(directory);
-  const Deadline deadline = deadline_after(services.limits.core.default_timeout);
-  auto start = [&](Database::Callback<DatabasePage> done) {
-    (*directory)
-        ->list_databases(std::move(filter), {.deadline = deadline, .context = request.context},
-                         std::move(done));
-  };
-  co_return co_await await_result<DatabasePage>(deadline, std::move(start));
+  co_return co_await await_call(**directory, &DatabaseDirectory::list_databases, std::move(filter),
+                                default_options(services.limits.core, request));
 }
 
 awaitable<Result<DatabaseInfo>> find_in_catalog(const ClusterServices& services,

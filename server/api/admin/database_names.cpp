@@ -14,11 +14,8 @@ boost::asio::awaitable<Result<DatabasePage>> page_of_leader(const ClusterService
                                                             DatabaseFilter filter) {
   const Result<DatabaseDirectory*> directory = services.databases.directory();
   if (!directory) co_return fail(directory);
-  const Deadline deadline = deadline_after(services.limits.core.default_timeout);
-  auto start = [&](Database::Callback<DatabasePage> done) {
-    (*directory)->list_databases(std::move(filter), {.deadline = deadline}, std::move(done));
-  };
-  co_return co_await await_result<DatabasePage>(deadline, std::move(start));
+  co_return co_await await_call(**directory, &DatabaseDirectory::list_databases, std::move(filter),
+                                {.deadline = deadline_after(services.limits.core.default_timeout)});
 }
 
 // Until a further database is created, members may be of a release that knows no such limit.

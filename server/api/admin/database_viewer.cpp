@@ -11,8 +11,7 @@ namespace quorate {
 boost::asio::awaitable<Result<DatabaseViewer>> DatabaseViewer::of(const ClusterServices& services,
                                                                   const HttpRequest& request) {
   if (!request.context.login) co_return DatabaseViewer({}, nullptr);
-  Result<SharedAccounts> accounts =
-      co_await current_accounts(services.process.cluster, services.limits.core);
+  Result<SharedAccounts> accounts = co_await current_accounts(services);
   if (!accounts) co_return fail(accounts);
   if ((*accounts)->version() == 0) co_return DatabaseViewer({}, nullptr);
   auto identity = co_await services.process.authenticator.identify(request, Permission::login);

@@ -33,8 +33,7 @@ boost::asio::awaitable<Result<void>> clean_up_accounts(const ClusterServices& se
                                                        DatabaseId deleted) {
   const Result<DatabaseDirectory*> directory = services.databases.directory();
   if (!directory) co_return fail(directory);
-  const Result<SharedAccounts> accounts =
-      co_await current_accounts(services.process.cluster, services.limits.core);
+  const Result<SharedAccounts> accounts = co_await current_accounts(services);
   if (!accounts) co_return fail(accounts);
   std::set<DatabaseId> gone;
   removal_for(**accounts, [&](DatabaseId id) {
@@ -50,8 +49,7 @@ boost::asio::awaitable<Result<void>> clean_up_accounts(const ClusterServices& se
   const auto change = [&gone](const Accounts& latest) -> Result<AccountsChange> {
     return removal_for(latest, [&gone](DatabaseId id) { return gone.contains(id); });
   };
-  const Result<std::uint64_t> index =
-      co_await change_accounts(services.process, services.limits.core, request, change);
+  const Result<std::uint64_t> index = co_await change_accounts(services, request, change);
   if (!index) co_return fail(index);
   co_return Result<void>();
 }

@@ -197,8 +197,7 @@ HttpResponse answer_with(const JsonTree& json, std::optional<std::uint64_t> inde
 HandlerResult get_users(const ClusterServices& services, const HttpRequest& request) {
   const Result<void> parameters = check_query_parameters(request, {});
   if (!parameters) co_return fail(parameters);
-  const Result<SharedAccounts> accounts =
-      co_await known_accounts(services.process.cluster, services.limits.core);
+  const Result<SharedAccounts> accounts = co_await known_accounts(services);
   if (!accounts) co_return fail(accounts);
   std::set<DatabaseId> ids;
   (*accounts)->grants().for_each([&ids](const std::string&, const UserGrants& grants) {
@@ -219,8 +218,7 @@ HandlerResult get_user(const ClusterServices& services, const HttpRequest& reque
   const Result<void> parameters = check_query_parameters(request, {});
   if (!parameters) co_return fail(parameters);
   const std::string name = percent_decoded(request.path_arguments.front());
-  const Result<SharedAccounts> accounts =
-      co_await known_accounts(services.process.cluster, services.limits.core);
+  const Result<SharedAccounts> accounts = co_await known_accounts(services);
   if (!accounts) co_return fail(accounts);
   const User* user = (*accounts)->users().find(name);
   if (user == nullptr) co_return no_user(name);
@@ -239,8 +237,7 @@ HandlerResult put_user(const ClusterServices& services, const HttpRequest& reque
     co_return fail(ErrorCode::malformed_request,
                    "A user's name has 1 to 64 letters, digits, '-', '_', '.' and '@'.");
   }
-  const Result<SharedAccounts> known =
-      co_await known_accounts(services.process.cluster, services.limits.core);
+  const Result<SharedAccounts> known = co_await known_accounts(services);
   if (!known) co_return fail(known);
   const UserGrants former_grants = (*known)->grants_of(user.name);
   const Result<NamedGrants> shown = co_await shown_grants(services, former_grants);
@@ -272,8 +269,7 @@ HandlerResult put_user(const ClusterServices& services, const HttpRequest& reque
     if (decoded->databases) replace_grants(accounts.grants_of(user.name), *grants, changed);
     return changed;
   };
-  const Result<std::uint64_t> index =
-      co_await change_accounts(services.process, services.limits.core, request, change);
+  const Result<std::uint64_t> index = co_await change_accounts(services, request, change);
   if (!index && !is_new && request.headers.count("If-None-Match") != 0 &&
       index.error().code == ErrorCode::precondition_failed)
     co_return problem_response(HttpProblem::user_exists, index.error().message, request.context.id);
@@ -287,8 +283,7 @@ HandlerResult put_password(const ClusterServices& services, const HttpRequest& r
   const Result<std::string> password = decode_new_password(*body);
   if (!password) co_return fail(password);
   const std::string name = percent_decoded(request.path_arguments.front());
-  const Result<SharedAccounts> known =
-      co_await current_accounts(services.process.cluster, services.limits.core);
+  const Result<SharedAccounts> known = co_await current_accounts(services);
   if (!known) co_return fail(known);
   Result<User> user = find_for_new_password(**known, request, name);
   if (!user) co_return fail(user);
@@ -302,8 +297,8 @@ HandlerResult put_password(const ClusterServices& services, const HttpRequest& r
     user->password_hash = *hash;
     return AccountsChange{.users = {{name, *user}}};
   };
-  const Result<std::uint64_t> index = co_await change_accounts(
-      services.process, services.limits.core, request, change, ChangePermission::checked_by_change);
+  const Result<std::uint64_t> index =
+      co_await change_accounts(services, request, change, ChangePermission::checked_by_change);
   if (!index) co_return fail(index);
   co_return answer_with(to_json(*user, *grants), *index);
 }
@@ -323,8 +318,7 @@ HandlerResult delete_user(const ClusterServices& services, const HttpRequest& re
     mark_removal(accounts, name, unix_ms(), services.limits.core.key_retention, removal);
     return removal;
   };
-  const Result<std::uint64_t> index =
-      co_await change_accounts(services.process, services.limits.core, request, change);
+  const Result<std::uint64_t> index = co_await change_accounts(services, request, change);
   if (!index) co_return fail(index);
   co_return answer_with({{"removed", name}, {"index", *index}}, *index);
 }
@@ -332,8 +326,7 @@ HandlerResult delete_user(const ClusterServices& services, const HttpRequest& re
 HandlerResult get_tokens(const ClusterServices& services, const HttpRequest& request) {
   const Result<void> parameters = check_query_parameters(request, {});
   if (!parameters) co_return fail(parameters);
-  const Result<SharedAccounts> accounts =
-      co_await known_accounts(services.process.cluster, services.limits.core);
+  const Result<SharedAccounts> accounts = co_await known_accounts(services);
   if (!accounts) co_return fail(accounts);
   std::set<DatabaseId> ids;
   (*accounts)->tokens().for_each([&ids](const std::string&, const Token& token) {
@@ -384,8 +377,7 @@ HandlerResult post_token(const ClusterServices& services, const HttpRequest& req
     if (accounts.users().find(token.user) == nullptr) return no_user(token.user);
     return AccountsChange{.tokens = {{token.id, token}}};
   };
-  const Result<std::uint64_t> index =
-      co_await change_accounts(services.process, services.limits.core, request, change);
+  const Result<std::uint64_t> index = co_await change_accounts(services, request, change);
   if (!index) co_return fail(index);
   JsonTree json = to_json(token, names);
   json["token"] = make_token(token.id, secret);
@@ -402,8 +394,7 @@ HandlerResult delete_token(const ClusterServices& services, const HttpRequest& r
       return fail(ErrorCode::not_found, "There is no token " + id + ".");
     return AccountsChange{.tokens = {{id, std::nullopt}}};
   };
-  const Result<std::uint64_t> index =
-      co_await change_accounts(services.process, services.limits.core, request, change);
+  const Result<std::uint64_t> index = co_await change_accounts(services, request, change);
   if (!index) co_return fail(index);
   co_return answer_with({{"removed", id}, {"index", *index}}, *index);
 }

@@ -7,7 +7,6 @@
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/admin/base_installation.hpp"
 #include "server/api/admin/restore_fork.hpp"
-#include "server/api/database_description.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/api/served_database.hpp"
 #include "server/http/await_result.hpp"
@@ -114,9 +113,8 @@ HandlerResult post_restore(const ClusterServices& services, const ServedDatabase
     const Result<std::uint64_t> taken = co_await drop_chunks(served.access, request);
     if (!taken) co_return fail(taken);
   }
-  const WriteOptions options{.deadline = deadline_after(served.limits.core.default_timeout),
-                             .context = request.context};
-  const Result<DatabaseInfo> info = co_await describe_served(served, options);
+  const WriteOptions options = default_options(served.limits.core, request);
+  const Result<DatabaseInfo> info = co_await served.entry.describe(options);
   if (!info) co_return fail(info);
   const RequestSlot turn(served.restores, 1);
   if (!turn.is_acquired())

@@ -80,13 +80,9 @@ HandlerResult put_cluster_mode(const ClusterServices& services, const HttpReques
   const auto timeout =
       read_cluster_request(services.limits, request, {{"mode", mode, expect_mode}});
   if (!timeout) co_return fail(timeout);
-  const Deadline deadline = deadline_after(*timeout);
-  auto start = [&services, &request, mode, deadline](Cluster::Callback<std::uint64_t> done) {
-    services.process.cluster.set_mode(mode, {.deadline = deadline, .context = request.context},
-                                      std::move(done));
-  };
   const Result<std::uint64_t> index =
-      co_await await_result<std::uint64_t>(deadline, std::move(start));
+      co_await await_call(services.process.cluster, &Cluster::set_mode, mode,
+                          {.deadline = deadline_after(*timeout), .context = request.context});
   if (!index) co_return fail(index);
   co_return changed(*index, {{"mode", to_string(mode)}, {"index", *index}});
 }
@@ -94,12 +90,8 @@ HandlerResult put_cluster_mode(const ClusterServices& services, const HttpReques
 HandlerResult post_cluster_verify(const ServedDatabase& served, const HttpRequest& request) {
   const auto timeout = read_cluster_request(served.limits, request, {});
   if (!timeout) co_return fail(timeout);
-  const Deadline deadline = deadline_after(*timeout);
-  auto start = [&served, &request, deadline](Cluster::Callback<VerifyReport> done) {
-    served.entry.verify({.deadline = deadline, .context = request.context}, std::move(done));
-  };
-  const Result<VerifyReport> report =
-      co_await await_result<VerifyReport>(deadline, std::move(start));
+  const Result<VerifyReport> report = co_await served.entry.verify(
+      {.deadline = deadline_after(*timeout), .context = request.context});
   if (!report) co_return fail(report);
   co_return changed(report->index, to_json(*report));
 }
@@ -109,13 +101,9 @@ HandlerResult post_cluster_leader(const ClusterServices& services, const HttpReq
   const auto timeout =
       read_cluster_request(services.limits, request, {{"node", node, expect_string}});
   if (!timeout) co_return fail(timeout);
-  const Deadline deadline = deadline_after(*timeout);
-  auto start = [&services, &request, &node, deadline](Cluster::Callback<std::uint64_t> done) {
-    services.process.cluster.transfer_leadership(
-        node, {.deadline = deadline, .context = request.context}, std::move(done));
-  };
   const Result<std::uint64_t> index =
-      co_await await_result<std::uint64_t>(deadline, std::move(start));
+      co_await await_call(services.process.cluster, &Cluster::transfer_leadership, node,
+                          {.deadline = deadline_after(*timeout), .context = request.context});
   if (!index) co_return fail(index);
   co_return HttpResponse{.body = to_text(JsonTree{{"leader", node}})};
 }
@@ -151,13 +139,10 @@ HandlerResult delete_cluster_node(const ClusterServices& services, const HttpReq
   const Result<std::optional<std::uint64_t>> revoked =
       co_await revoke_certificate(services, request, node);
   if (!revoked) co_return fail(revoked);
-  const Deadline deadline = deadline_after(services.limits.core.default_timeout);
-  auto start = [&services, &request, &node, deadline](Cluster::Callback<std::uint64_t> done) {
-    services.process.cluster.change_member({.member = {.id = node}, .remove = true},
-                                           {.deadline = deadline, .context = request.context},
-                                           std::move(done));
-  };
-  Result<std::uint64_t> index = co_await await_result<std::uint64_t>(deadline, std::move(start));
+  const MemberCall removal{.member = {.id = node}, .remove = true};
+  Result<std::uint64_t> index =
+      co_await await_call(services.process.cluster, &Cluster::change_member, removal,
+                          default_options(services.limits.core, request));
   // It had a certificate, but never became a member.
   if (!index && index.error().code == ErrorCode::not_found && *revoked) index = **revoked;
   // Only these refusals show that the node is still a member.

@@ -53,8 +53,7 @@ HandlerResult put_grant(const ClusterServices& services, const HttpRequest& requ
     granting.users.emplace(key->user, std::move(marked));
     return granting;
   };
-  const Result<std::uint64_t> index =
-      co_await change_accounts(services.process, services.limits.core, request, change);
+  const Result<std::uint64_t> index = co_await change_accounts(services, request, change);
   if (!index) co_return fail(index);
   co_return HttpResponse{
       .status = is_new ? 201U : 200U, .index = *index, .body = to_text(grant_json(grant))};
@@ -71,8 +70,7 @@ HandlerResult delete_grant(const ClusterServices& services, const HttpRequest& r
     return fail(ErrorCode::not_found,
                 "User " + key->user + " has no permissions of their own in " + database + ".");
   };
-  const Result<std::uint64_t> index =
-      co_await change_accounts(services.process, services.limits.core, request, change);
+  const Result<std::uint64_t> index = co_await change_accounts(services, request, change);
   if (!index) co_return fail(index);
   const JsonTree removed{{"removed", database}, {"index", *index}};
   co_return HttpResponse{.index = *index, .body = to_text(removed)};

@@ -106,8 +106,7 @@ boost::asio::awaitable<Result<JsonTree>> let_join(const ClusterServices& service
     co_return fail(ErrorCode::not_permitted, "This join token is for a cluster with another CA.");
   const Result<ClusterStatus> status = co_await status_of_leader(services, request);
   if (!status) co_return fail(status);
-  const Result<SharedAccounts> known =
-      co_await current_accounts(services.process.cluster, services.limits.core);
+  const Result<SharedAccounts> known = co_await current_accounts(services);
   if (!known) co_return fail(known);
   const NodeId& own = services.running.config().member.id;
   JsonTree joined;
@@ -130,8 +129,8 @@ boost::asio::awaitable<Result<JsonTree>> let_join(const ClusterServices& service
       put(admission->change, with_key(accounts, own, own_key));
     return std::move(admission->change);
   };
-  const Result<std::uint64_t> index = co_await change_accounts(
-      services.process, services.limits.core, request, change, ChangePermission::checked_by_change);
+  const Result<std::uint64_t> index =
+      co_await change_accounts(services, request, change, ChangePermission::checked_by_change);
   if (!index) co_return fail(index);
   co_return joined;
 }
@@ -161,8 +160,7 @@ HandlerResult post_join_token(const ClusterServices& services, const HttpRequest
     return invite({.accounts = &accounts, .members = status->nodes, .now_ms = unix_ms()},
                   *invitation);
   };
-  const Result<std::uint64_t> index =
-      co_await change_accounts(services.process, services.limits.core, request, change);
+  const Result<std::uint64_t> index = co_await change_accounts(services, request, change);
   if (!index) co_return fail(index);
   JsonTree json = describe_join_token(*invitation);
   json["token"] = to_text(token);

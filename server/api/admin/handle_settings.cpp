@@ -70,12 +70,10 @@ boost::asio::awaitable<Result<SettingsService::Warnings>> switch_mode(
   ServeConfig chosen;
   if (auto valid = apply_stored(*wanted.setting, wanted.value.value_or("quorum"), chosen); !valid)
     co_return fail(ErrorCode::malformed_request, std::move(valid.error()));
-  const Deadline deadline = deadline_after(services.limits.core.default_timeout);
-  auto start = [&](Cluster::Callback<std::uint64_t> done) {
-    services.process.cluster.set_mode(
-        chosen.cluster.mode, {.deadline = deadline, .context = wanted.context}, std::move(done));
-  };
-  const Result<std::uint64_t> index = co_await await_result<std::uint64_t>(deadline, start);
+  const Result<std::uint64_t> index =
+      co_await await_call(services.process.cluster, &Cluster::set_mode, chosen.cluster.mode,
+                          {.deadline = deadline_after(services.limits.core.default_timeout),
+                           .context = wanted.context});
   if (!index) co_return fail(index);
   SettingsService::Warnings warnings;
   for (const auto& [node, report] :

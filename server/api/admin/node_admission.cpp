@@ -5,7 +5,6 @@
 #include "base/util/unix_time.hpp"
 #include "server/api/admin/account_changes.hpp"
 #include "server/api/handler_tools.hpp"
-#include "server/http/await_result.hpp"
 #include "server/joining/invitations.hpp"
 #include "server/joining/node_gate.hpp"
 #include "server/tls/certificate_authority.hpp"
@@ -17,8 +16,7 @@ namespace {
 boost::asio::awaitable<Result<SharedAccounts>> accounts_with_node_keys(
     const ClusterServices& services) {
   if (services.node_gate == nullptr) co_return nullptr;
-  Result<SharedAccounts> accounts =
-      co_await current_accounts(services.process.cluster, services.limits.core);
+  Result<SharedAccounts> accounts = co_await current_accounts(services);
   if (accounts && (*accounts)->version() == 0 && !services.process.authenticator.has_admin_token())
     co_return nullptr;
   co_return accounts;
@@ -39,12 +37,8 @@ AccountsChange change_to(const NodeKey& record) {
 
 boost::asio::awaitable<Result<ClusterStatus>> status_of_leader(const ClusterServices& services,
                                                                const HttpRequest& request) {
-  const Deadline deadline = deadline_after(services.limits.core.default_timeout);
-  auto start = [&services, &request, deadline](Cluster::Callback<ClusterStatus> done) {
-    services.process.cluster.status({.deadline = deadline, .context = request.context},
-                                    std::move(done));
-  };
-  Result<ClusterStatus> status = co_await await_result<ClusterStatus>(deadline, std::move(start));
+  Result<ClusterStatus> status = co_await read_status(
+      services.process.cluster, default_options(services.limits.core, request));
   if (!status || (!status->leader.empty() && status->source == status->leader)) co_return status;
   co_return fail(ErrorCode::no_leader,
                  "The cluster has no leader. Retry once a majority of its nodes is running.");
@@ -77,7 +71,7 @@ boost::asio::awaitable<Result<std::optional<std::uint64_t>>> revoke_certificate(
     record.removed_ms = unix_ms();
     return change_to(record);
   };
-  co_return co_await change_accounts(services.process, services.limits.core, request, change);
+  co_return co_await change_accounts(services, request, change);
 }
 
 boost::asio::awaitable<void> withdraw_revocation(const ClusterServices& services,
@@ -88,7 +82,7 @@ boost::asio::awaitable<void> withdraw_revocation(const ClusterServices& services
     return change_to(record);
   };
   [[maybe_unused]] const Result<std::uint64_t> index =
-      co_await change_accounts(services.process, services.limits.core, request, change);
+      co_await change_accounts(services, request, change);
 }
 
 boost::asio::awaitable<Result<void>> accept_certificate(const ClusterServices& services,
@@ -103,8 +97,7 @@ boost::asio::awaitable<Result<void>> accept_certificate(const ClusterServices& s
     if (std::exchange(record.removed_ms, 0) != 0) record.key.clear();
     return change_to(record);
   };
-  const Result<std::uint64_t> index =
-      co_await change_accounts(services.process, services.limits.core, request, change);
+  const Result<std::uint64_t> index = co_await change_accounts(services, request, change);
   if (!index) co_return fail(index);
   co_return Result<void>();
 }

@@ -34,24 +34,17 @@ std::size_t next_chunk_bytes(std::uint64_t sent_bytes) {
 
 awaitable<Result<std::uint64_t>> send_record(Database& database, const HttpRequest& request,
                                              RestoreRecord record, Deadline deadline) {
-  auto start = [&](Database::Callback<std::uint64_t> done) {
-    database.restore(std::move(record), {.deadline = deadline, .context = request.context},
-                     std::move(done));
-  };
-  co_return co_await await_result<std::uint64_t>(deadline, std::move(start));
+  return await_call(database, &Database::restore, std::move(record),
+                    {.deadline = deadline, .context = request.context});
 }
 
 // Returns the index that a read with these options sees.
 awaitable<Result<std::uint64_t>> read_index(Database& database, ReadConsistency consistency,
                                             std::uint64_t min_index, Deadline deadline) {
-  auto start = [&](Database::Callback<QueryResponse> done) {
-    // Describing all tables can take long, so this names one that is never described.
-    database.query({.kind = QueryKind::schema, .sql = "_cluster_meta"},
-                   {.consistency = consistency, .min_index = min_index, .deadline = deadline},
-                   std::move(done));
-  };
-  const Result<QueryResponse> answer =
-      co_await await_result<QueryResponse>(deadline, std::move(start));
+  // Describing all tables can take long, so this names one that is never described.
+  const Result<QueryResponse> answer = co_await await_call(
+      database, &Database::query, {.kind = QueryKind::schema, .sql = "_cluster_meta"},
+      {.consistency = consistency, .min_index = min_index, .deadline = deadline});
   if (!answer) co_return fail(answer);
   co_return answer->result.index;
 }

@@ -168,12 +168,8 @@ HandlerResult stream_query(const DatabaseAccess& access, ServerProcess& process,
   const QueryTimeout timeout(access.limits, deadline);
   request.query.is_abandoned = context.is_abandoned;
   ReadOptions options = read_options(request, deadline, context);
-  auto start = [&access, &request,
-                &options](Database::Callback<std::unique_ptr<QueryStream>> done) {
-    access.database.open_stream(std::move(request.query), std::move(options), std::move(done));
-  };
-  Result<std::unique_ptr<QueryStream>> stream =
-      co_await await_result<std::unique_ptr<QueryStream>>(deadline, std::move(start));
+  Result<std::unique_ptr<QueryStream>> stream = co_await await_call(
+      access.database, &Database::open_stream, std::move(request.query), std::move(options));
   if (!stream) co_return fail(timeout.explain(stream.error()));
   const ResultHead& head = (*stream)->head();
   const Result<void> shape =

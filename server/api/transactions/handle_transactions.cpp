@@ -104,12 +104,8 @@ HandlerResult get_transaction(const ServedDatabase& served, const HttpRequest& r
   const Result<void> valid = check_idempotency_key(key);
   if (!valid) co_return fail(valid);
 
-  const Deadline deadline = deadline_after(served.limits.core.default_timeout);
-  auto start = [&served, &request, &key, deadline](Database::Callback<KeyState> done) {
-    served.access.database.find_key(key, {.deadline = deadline, .context = request.context},
-                                    std::move(done));
-  };
-  Result<KeyState> state = co_await await_result<KeyState>(deadline, std::move(start));
+  Result<KeyState> state = co_await await_call(served.access.database, &Database::find_key, key,
+                                               default_options(served.limits.core, request));
   if (!state) {
     // This is the outcome of the transaction, not of this request.
     state.error().outcome = Outcome::unknown;

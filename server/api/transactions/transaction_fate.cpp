@@ -23,11 +23,8 @@ Transaction rollback_under(std::string key, const CoreLimits& limits) {
 
 boost::asio::awaitable<Result<TransactionFate>> look_up_fate(Database& database, std::string key,
                                                              WriteOptions options) {
-  auto start = [&](Database::Callback<KeyState> done) {
-    database.find_key(std::move(key), options, std::move(done));
-  };
   const Result<KeyState> state =
-      co_await await_result<KeyState>(options.deadline, std::move(start));
+      co_await await_call(database, &Database::find_key, std::move(key), std::move(options));
   if (!state) co_return fail(state);
   if (state->state == KeyState::State::in_doubt) co_return TransactionFate::in_doubt;
   if (!state->receipt) co_return TransactionFate::open;

@@ -121,10 +121,8 @@ RowAnswer<std::unique_ptr<CurrentRows>> CurrentRows::open(const FeedServices& fe
                           .min_index = options.min_index,
                           .deadline = options.deadline,
                           .context = options.context};
-  auto start = [&](Database::Callback<std::unique_ptr<QueryStream>> done) {
-    feeds.access.database.open_stream(std::move(query), local, std::move(done));
-  };
-  auto stream = co_await await_result<std::unique_ptr<QueryStream>>(options.deadline, start);
+  auto stream =
+      co_await await_call(feeds.access.database, &Database::open_stream, std::move(query), local);
   if (!stream) co_return fail(stream);
   rows->tables_ = std::move(tables);
   rows->index_ = (*stream)->head().index;

@@ -31,8 +31,7 @@ boost::asio::awaitable<Result<HistoryPage>> read_webhook_notes(const DatabaseAcc
 boost::asio::awaitable<Result<WriteReceipt>> write_definition(
     const DatabaseAccess& access, WebhookControl& webhooks, const HttpRequest& request,
     std::string name, std::optional<std::string> note, bool is_first = false) {
-  const WriteOptions options{.deadline = deadline_after(access.limits.default_timeout),
-                             .context = request.context};
+  const WriteOptions options = default_options(access.limits, request);
   if (note) {
     const Result<void> announced = co_await webhooks.announce(options.deadline, request.context.id);
     if (!announced) co_return fail(announced);

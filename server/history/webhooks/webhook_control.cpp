@@ -13,12 +13,10 @@ boost::asio::awaitable<Result<void>> WebhookControl::announce(Deadline deadline,
   if (known && known->has_webhooks) co_return Result<void>();
   // The server makes this change itself, because an admin of one database may not.
   const WriteOptions options{.deadline = deadline, .context = {.id = std::move(request_id)}};
-  const auto start = [&](Database::Callback<DatabaseInfo> done) {
-    directory_->change_catalog(
-        {.kind = CatalogChange::Kind::update, .id = database_, .has_webhooks = true}, options,
-        std::move(done));
-  };
-  Result<DatabaseInfo> changed = co_await await_result<DatabaseInfo>(deadline, start);
+  const CatalogChange mark{
+      .kind = CatalogChange::Kind::update, .id = database_, .has_webhooks = true};
+  Result<DatabaseInfo> changed =
+      co_await await_call(*directory_, &DatabaseDirectory::change_catalog, mark, options);
   if (changed) co_return Result<void>();
   // Whatever has become of the mark, there is no webhook yet.
   changed.error().outcome = Outcome::not_applied;
