@@ -55,11 +55,9 @@ void add_jwt_settings(std::vector<Setting>& settings, const std::string& group) 
       "jwt-audience", group, "TEXT", [](ServeConfig& c) -> auto& { return c.jwt.audience; },
       "The value that the aud claim of these tokens must equal or contain. For Cognito, the app "
       "client's id; for libSQL, the namespace."));
-  Setting claim = text(
+  settings.push_back(text(
       "jwt-user-claim", group, "NAME", [](ServeConfig& c) -> auto& { return c.jwt.user_claim; },
-      "The claim that says who has logged in. Without --jwt-role, it must name a user.");
-  claim.default_text = defaults().jwt.user_claim;
-  settings.push_back(std::move(claim));
+      "The claim that says who has logged in. Without --jwt-role, it must name a user."));
   settings.push_back(text(
       "jwt-database-claim", group, "NAME",
       [](ServeConfig& c) -> auto& { return c.jwt.database_claim; },

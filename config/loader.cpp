@@ -87,10 +87,8 @@ std::string reachable_host(const ServeConfig& config) {
 }
 
 std::string api_url(const ServeConfig& config) {
-  std::string host = reachable_host(config);
-  if (host.contains(':')) host = "[" + host + "]";
-  return (config.http.tls.certificate.empty() ? "http://" : "https://") + host + ":" +
-         std::to_string(config.http.port);
+  return (config.http.tls.certificate.empty() ? "http://" : "https://") +
+         address_text(reachable_host(config), config.http.port);
 }
 
 void make_witness(ServeConfig& config) {

@@ -197,12 +197,10 @@ void add_basic_settings(std::vector<Setting>& settings) {
        .default_text = {},
        .is_list = true,
        .apply = apply_database});
-  Setting data_directory = text(
+  settings.push_back(text(
       "data-dir", group, "DIR", [](ServeConfig& c) -> auto& { return c.data_directory; },
       "Without --db: where the nodes of this process are kept, each in a directory of its own with "
-      "data.db and the directory data.db-log. A witness keeps only a log there.");
-  data_directory.default_text = defaults().data_directory;
-  settings.push_back(std::move(data_directory));
+      "data.db and the directory data.db-log. A witness keeps only a log there."));
   settings.push_back(
       {.name = "mode",
        .group = group,
@@ -225,11 +223,9 @@ void add_basic_settings(std::vector<Setting>& settings) {
       "cluster-id", group, "ID", [](ServeConfig& c) -> auto& { return c.cluster.cluster_id; },
       "The cluster that the databases must belong to. A new cluster gets this id, or a random one "
       "if none is given."));
-  Setting engine = text(
+  settings.push_back(text(
       "engine", group, "NAME", [](ServeConfig& c) -> auto& { return c.cluster.engine; },
-      "The storage engine: sqlite, or postgres for a database that replicates itself.");
-  engine.default_text = defaults().cluster.engine;
-  settings.push_back(std::move(engine));
+      "The storage engine: sqlite, or postgres for a database that replicates itself."));
   settings.push_back(threads(
       "io-threads", group, [](ServeConfig& c) -> auto& { return c.http.io_threads; },
       "Threads that serve HTTP; 1 counts as 2."));

@@ -97,11 +97,12 @@ Setting threads(std::string name, std::string group, Locate locate, std::string 
 template <typename Locate>
 Setting text(std::string name, std::string group, std::string value_name, Locate locate,
              std::string documentation) {
+  ServeConfig config;
   return {.name = std::move(name),
           .group = std::move(group),
           .value_name = std::move(value_name),
           .documentation = std::move(documentation),
-          .default_text = {},
+          .default_text = locate(config),
           .apply = setter(locate, [](std::string_view given) -> Parsed<std::string> {
             if (given.empty()) return std::unexpected("must not be empty");
             return std::string(given);

@@ -86,6 +86,12 @@ std::string address_text(const std::string& host, std::uint16_t port) {
   return (is_v6 ? "[" + host + "]" : host) + ":" + std::to_string(port);
 }
 
+std::string own_url(const std::string& host, std::uint16_t port, bool has_tls) {
+  const std::string loopback = host.contains(':') ? "::1" : "127.0.0.1";
+  return (has_tls ? "https://" : "http://") +
+         address_text(is_any_address(host) ? loopback : host, port);
+}
+
 std::string without_password(std::string value) {
   constexpr std::size_t kNone = std::string::npos;
   const std::size_t scheme = value.find("://");

@@ -45,4 +45,7 @@ bool is_loopback(std::string_view host);
 // Returns true for 0.0.0.0 and ::, which can be listened on but not connected to.
 bool is_any_address(std::string_view host);
 
+// Returns the URL at which this machine reaches a server of its own that listens there.
+std::string own_url(const std::string& host, std::uint16_t port, bool has_tls);
+
 }  // namespace quorate

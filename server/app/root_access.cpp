@@ -47,17 +47,14 @@ RootAccess::RootAccess(AccessOptions& access) {
 
 void RootAccess::publish(const ServeConfig& config) const {
   if (token_.empty()) return;
-  std::string host = config.http.address;
-  if (is_any_address(host)) host = host.contains(':') ? "::1" : "127.0.0.1";
   const bool has_tls = !config.http.tls.certificate.empty();
   const std::string& authority = config.cluster.member.authority;
   std::error_code ignored;
-  const RootLogin login{
-      .url = (has_tls ? "https://" : "http://") + address_text(host, config.http.port),
-      .authorities = has_tls && !authority.empty()
-                         ? std::filesystem::absolute(authority, ignored).string()
-                         : "",
-      .token = token_};
+  const RootLogin login{.url = own_url(config.http.address, config.http.port, has_tls),
+                        .authorities = has_tls && !authority.empty()
+                                           ? std::filesystem::absolute(authority, ignored).string()
+                                           : "",
+                        .token = token_};
   if (const Result<void> written = login.write(directory_); !written)
     spdlog::warn("root's commands need a login: {}", written.error().message);
 }

@@ -12,6 +12,7 @@
 #include <tuple>
 
 #include "base/files/durable_directories.hpp"
+#include "clients/cpp/client_command.hpp"
 #include "clients/cpp/database_choice.hpp"
 #include "server/backup/format/database_list.hpp"
 #include "server/backup/restoring/backup_restore.hpp"
@@ -31,11 +32,6 @@ struct BackupFlags : BackupPlace {
   std::string directory = temporary_directory();
   bool is_for_server = false;
 };
-
-int fail_with(const std::string& message) {
-  std::cerr << "quorate: " << message << "\n";
-  return EXIT_FAILURE;
-}
 
 void warn_of_gaps(const BackupCatalog& catalog) {
   for (const auto& [first, last] : catalog.gaps()) {
@@ -87,14 +83,14 @@ std::string databases_text(std::size_t count) {
 
 int list_backups(const BackupFlags& flags) {
   auto store = BackupStore::open(flags.from, flags.key_file);
-  if (!store) return fail_with(store.error().message);
+  if (!store) return report_failure(store.error().message);
   const auto catalogs = read_catalogs(**store);
-  if (!catalogs) return fail_with(catalogs.error().message);
-  if (catalogs->empty()) return fail_with(no_backup(flags));
+  if (!catalogs) return report_failure(catalogs.error().message);
+  if (catalogs->empty()) return report_failure(no_backup(flags));
   int status = EXIT_SUCCESS;
   for (const BackupCatalog& catalog : *catalogs) {
     const auto fingerprint = read_fingerprint(**store, catalog);
-    if (!fingerprint) return fail_with(fingerprint.error().message);
+    if (!fingerprint) return report_failure(fingerprint.error().message);
     const std::string key = fingerprint->value_or("");
     std::cout << "cluster " << catalog.cluster_id
               << (key.empty() ? "" : ", encrypted with the key ") << key << "\n";
@@ -115,28 +111,29 @@ int list_backups(const BackupFlags& flags) {
     }
     if (catalog.has_databases()) {
       if (auto printed = print_backed_up_databases(**store, catalog, flags.database); !printed)
-        status = fail_with(printed.error().message);
+        status = report_failure(printed.error().message);
     }
     warn_of_gaps(catalog);
     // The names need no key.
     if (!(*store)->key) continue;
-    if (auto fits = check_key(**store, catalog); !fits) status = fail_with(fits.error().message);
+    if (auto fits = check_key(**store, catalog); !fits)
+      status = report_failure(fits.error().message);
   }
   return status;
 }
 
 int show_history(const BackupFlags& flags) {
   const Result<BackupMoment> since = parse_moment(flags.since);
-  if (!since) return fail_with(since.error().message);
+  if (!since) return report_failure(since.error().message);
   const Result<OpenBackup> source = open_backup(flags);
-  if (!source) return fail_with(source.error().message);
+  if (!source) return report_failure(source.error().message);
   if (since->index || source->moment.index)
-    return fail_with("--since and --to must be times here.");
+    return report_failure("--since and --to must be times here.");
   const auto shown =
       print_history(*source->store, source->catalog, since->time_ms.value_or(0) / 1'000 * 1'000,
                     source->moment.time_ms.value_or(std::numeric_limits<std::int64_t>::max()),
                     flags.database, flags.table, std::cout);
-  if (!shown) return fail_with(shown.error().message);
+  if (!shown) return report_failure(shown.error().message);
   warn_of_gaps(source->catalog);
   if (*shown == 0)
     std::cerr << "quorate: No changes found" << (flags.table.empty() ? "" : " in ") << flags.table
@@ -153,7 +150,7 @@ int verify(const BackupFlags& flags) {
       flags.is_for_server ? run_as_restore_check(flags.directory) : std::jthread();
   spdlog::set_level(spdlog::level::off);
   const Result<OpenBackup> source = open_backup(flags);
-  if (!source) return fail_with(source.error().message);
+  if (!source) return report_failure(source.error().message);
   const auto restored = show_progress("reading", [&](const OnRead& on_read) {
     BackupReader reader(*source->store, source->catalog, on_read);
     Result<RestoredNode> verified =
@@ -161,7 +158,7 @@ int verify(const BackupFlags& flags) {
     if (flags.is_for_server) print_restore_losses(reader.losses());
     return verified;
   });
-  if (!restored) return fail_with(restored.error().message);
+  if (!restored) return report_failure(restored.error().message);
   std::cout << "index " << restored->index << " was restored";
   if (!flags.database.empty() && !restored->is_confirmed) {
     std::cout << " for the database " << flags.database << ", whose pages match their checksums\n";
@@ -177,27 +174,27 @@ int verify(const BackupFlags& flags) {
   }
   return restored->damage.empty()
              ? EXIT_SUCCESS
-             : fail_with("Restart the cluster's leader to get a new snapshot.");
+             : report_failure("Restart the cluster's leader to get a new snapshot.");
 }
 
 int restore(const BackupFlags& flags) {
   const NodeConfig node{
       .id = "n1", .preferred_leader = true, .database = flags.file, .log = flags.file + "-log"};
-  if (!fs::path(node.database).has_filename()) return fail_with("--db must name a file.");
-  if (auto vacant = check_vacant(node); !vacant) return fail_with(vacant.error().message);
+  if (!fs::path(node.database).has_filename()) return report_failure("--db must name a file.");
+  if (auto vacant = check_vacant(node); !vacant) return report_failure(vacant.error().message);
   spdlog::set_level(spdlog::level::off);
   const Result<OpenBackup> source = open_backup(flags);
-  if (!source) return fail_with(source.error().message);
+  if (!source) return report_failure(source.error().message);
   if (const fs::path directory = fs::path(flags.file).parent_path(); !directory.empty()) {
     const std::error_code error = create_durable_directories(directory);
     if (error)
-      return fail_with("Cannot create " + directory.string() + ": " + error.message() + ".");
+      return report_failure("Cannot create " + directory.string() + ": " + error.message() + ".");
   }
   const auto restored = show_progress("restoring", [&](const OnRead& on_read) {
     return restore_node(*source->store, source->catalog, source->moment, flags.database, node,
                         on_read);
   });
-  if (!restored) return fail_with(restored.error().message);
+  if (!restored) return report_failure(restored.error().message);
   if (restored->cluster_id.empty()) {
     std::cout << flags.file << " has the database " << flags.database << " as of index "
               << restored->index << ". Read it with sqlite3, or add it to a cluster: quorate db "

@@ -14,18 +14,10 @@ namespace {
 // Docker ends a check after three seconds in our image, and would not say why.
 constexpr std::chrono::seconds kHealthPatience{2};
 
-std::string own_url(const HttpOptions& options) {
-  std::string host = options.address;
-  if (is_any_address(host)) host = host.contains(':') ? "::1" : "127.0.0.1";
-  if (host.contains(':')) host = "[" + host + "]";
-  return (options.tls.certificate.empty() ? "http://" : "https://") + host + ":" +
-         std::to_string(options.port);
-}
-
 }  // namespace
 
 int run_health(const HttpOptions& options, std::ostream& errors) {
-  const std::string url = own_url(options);
+  const std::string url = own_url(options.address, options.port, !options.tls.certificate.empty());
   const Result<FetchedResponse> response =
       fetch({.url = url + "/healthz", .trusts_any_certificate = true, .time = kHealthPatience});
   if (response && response->status == 200) return EXIT_SUCCESS;

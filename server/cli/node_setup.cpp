@@ -261,9 +261,7 @@ SetupSettings NodeSetup::settings(const NodeId& node) const {
 }
 
 std::string NodeSetup::local_url() const {
-  const std::string loopback = listen_.host.contains(':') ? "::1" : "127.0.0.1";
-  return "https://" +
-         address_text(is_any_address(listen_.host) ? loopback : listen_.host, listen_.port);
+  return own_url(listen_.host, listen_.port, true);
 }
 
 Result<void> NodeSetup::write_keys(const CertificateAuthority& authority,

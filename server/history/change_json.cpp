@@ -4,14 +4,14 @@
 
 #include "base/util/ascii.hpp"
 #include "core/history/history_time.hpp"
+#include "server/json/json_column.hpp"
 #include "server/json/json_document.hpp"
 
 namespace quorate {
 namespace {
 
 bool holds_document(const HistoryColumn& column, std::string_view text) {
-  return (equal_ignoring_case(column.type, "json") || equal_ignoring_case(column.type, "jsonb")) &&
-         is_json_document(text);
+  return is_json_column_type(column.type) && is_json_document(text);
 }
 
 void append_column(std::string& out, const HistoryColumn& column, const ValueView& value,

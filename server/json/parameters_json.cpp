@@ -1,9 +1,9 @@
 #include "server/json/parameters_json.hpp"
 
-#include <charconv>
 #include <limits>
 
 #include "base/json/base64.hpp"
+#include "base/util/whole_number.hpp"
 #include "server/json/json_reader.hpp"
 #include "server/json/request_fields.hpp"
 
@@ -31,12 +31,8 @@ Result<Value> decode_base64_value(const JsonPointer& place, JsonValue::Object& o
 Result<Value> decode_integer_text(const JsonPointer& place, JsonValue& value) {
   const Result<std::string> text = expect_string(place, value);
   if (!text) return fail(text);
-  std::int64_t integer = 0;
-  const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), integer);
-  if (error != std::errc() || end != text->data() + text->size()) {
-    return malformed(place, "is not a signed 64-bit integer.");
-  }
-  return Value(integer);
+  if (const auto integer = whole_number<std::int64_t>(*text)) return Value(*integer);
+  return malformed(place, "is not a signed 64-bit integer.");
 }
 
 Result<Value> decode_real_text(const JsonPointer& place, JsonValue& value) {

@@ -1,7 +1,6 @@
 #include "server/mounts/mount_requests.hpp"
 
 #include <algorithm>
-#include <charconv>
 
 #include "base/util/error_reason.hpp"
 #include "base/util/whole_number.hpp"
@@ -50,10 +49,8 @@ boost::asio::awaitable<Result<bool>> has_lease_ended(const ServedDatabase& serve
 
 Result<MountId> parse_mount_id(std::string_view text, std::string_view what) {
   constexpr int kHexadecimal = 16;
-  MountId id = 0;
-  const auto [end, error] = std::from_chars(text.begin(), text.end(), id, kHexadecimal);
-  if (error == std::errc() && end == text.end() && text.size() == 2 * sizeof(id) && id != 0)
-    return id;
+  const MountId id = whole_number<MountId>(text, kHexadecimal).value_or(0);
+  if (text.size() == 2 * sizeof(id) && id != 0) return id;
   return fail(ErrorCode::malformed_request,
               std::string(what) + " must be 16 hexadecimal digits, and not 0.");
 }

@@ -1,6 +1,7 @@
 #include "server/rows/row_body.hpp"
 
 #include <algorithm>
+#include <boost/algorithm/string/join.hpp>
 
 #include "common/values/primary_key.hpp"
 #include "server/json/json_column.hpp"
@@ -11,12 +12,6 @@
 namespace quorate {
 
 namespace {
-
-std::string known_columns(const RowLayout& layout) {
-  std::string names;
-  for (const std::string& column : layout.columns) names += (names.empty() ? "" : ", ") + column;
-  return names;
-}
 
 // Returns the part of `key` that this column has, or null.
 const Value* key_part_of(const std::string& column, const RowLayout& layout, const Row& key) {
@@ -57,7 +52,8 @@ Result<ColumnValues> RowDecoder::decode(const JsonPointer& root, JsonValue& row)
     const JsonPointer place = root.at(member.name);
     if (!layout_.has_column(member.name)) {
       return malformed(place, "is no column of the table \"" + layout_.table +
-                                  "\". Its columns are: " + known_columns(layout_) + ".");
+                                  "\". Its columns are: " + boost::join(layout_.columns, ", ") +
+                                  ".");
     }
     const ColumnDescription* column = table_.find_column(member.name);
     if (use_ == RowUse::insertion && column != nullptr && column->generated &&

@@ -1,9 +1,9 @@
 // GET /v1/databases; GET, PUT, PATCH and DELETE /v1/databases/{name}
 #include <algorithm>
-#include <charconv>
 #include <limits>
 
 #include "base/json/json_tree.hpp"
+#include "base/util/whole_number.hpp"
 #include "core/volumes/volume_limit.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/admin/database_arguments.hpp"
@@ -46,10 +46,8 @@ Result<std::uint64_t> positive_parameter(const HttpRequest& request, const std::
                                          std::uint64_t most, std::uint64_t absent) {
   const std::string* const text = request.find_query(name);
   if (text == nullptr) return absent;
-  std::uint64_t number = 0;
-  const auto [end, error] = std::from_chars(text->data(), text->data() + text->size(), number);
-  if (error == std::errc() && end == text->data() + text->size() && number != 0 && number <= most)
-    return number;
+  const std::uint64_t number = whole_number<std::uint64_t>(*text).value_or(0);
+  if (number != 0 && number <= most) return number;
   return fail(
       ErrorCode::malformed_request,
       "The query parameter " + name + " must be a number from 1 to " + std::to_string(most) + ".");

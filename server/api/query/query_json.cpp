@@ -1,9 +1,9 @@
 #include "server/api/query/query_json.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <limits>
 
+#include "base/util/whole_number.hpp"
 #include "server/json/parameters_json.hpp"
 #include "server/json/request_fields.hpp"
 
@@ -99,9 +99,7 @@ bool decode_field(const JsonPointer& place, JsonMember& member, const CoreLimits
 // All values in a URL are text. Turns text that looks like an integer into one, so that URLs and
 // bodies can share a decoder.
 JsonValue integer_or_text(const std::string& text) {
-  std::int64_t integer = 0;
-  const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), integer);
-  if (error == std::errc() && end == text.data() + text.size()) return {integer};
+  if (const auto integer = whole_number<std::int64_t>(text)) return {*integer};
   return {text};
 }
 

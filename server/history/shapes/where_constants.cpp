@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/util/ascii.hpp"
+#include "base/util/whole_number.hpp"
 
 namespace quorate {
 namespace {
@@ -87,10 +88,7 @@ Result<ShapeCondition> pattern_test(const std::string& column, bool ignores_case
 
 std::optional<Value> numeric_value(std::string_view text) {
   const char* const end = text.data() + text.size();
-  std::int64_t integer = 0;
-  if (const auto read = std::from_chars(text.data(), text.data() + text.size(), integer);
-      read.ec == std::errc() && read.ptr == end)
-    return integer;
+  if (const auto integer = whole_number<std::int64_t>(text)) return *integer;
   double real = 0;
   const auto read = std::from_chars(text.data(), text.data() + text.size(), real);
   if (read.ec != std::errc() || read.ptr != end || !std::isfinite(real)) return std::nullopt;
