@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "base/util/quoting.hpp"
-#include "engines/sqlite/diff/undo_sql/absent_parents.hpp"
+#include "engines/sqlite/diff/undo_sql/earlier_parents.hpp"
 #include "engines/sqlite/diff/undo_sql/exact_literal.hpp"
 
 namespace quorate::diff {

@@ -9,8 +9,8 @@
 
 #include "engines/sqlite/base/statement_text.hpp"
 #include "engines/sqlite/diff/renumbered_rows.hpp"
-#include "engines/sqlite/diff/undo_sql/absent_parents.hpp"
 #include "engines/sqlite/diff/undo_sql/derived_values.hpp"
+#include "engines/sqlite/diff/undo_sql/earlier_parents.hpp"
 #include "engines/sqlite/diff/undo_sql/exact_literal.hpp"
 #include "engines/sqlite/diff/undo_sql/quoted_strings.hpp"
 

@@ -1,4 +1,4 @@
-#include "engines/sqlite/diff/undo_sql/absent_parents.hpp"
+#include "engines/sqlite/diff/undo_sql/earlier_parents.hpp"
 
 #include <fmt/format.h>
 
