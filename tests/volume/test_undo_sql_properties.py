@@ -30,7 +30,7 @@ def copy_of(database, path=":memory:"):
 
 
 def write_later(live, oracle, chance, count):
-    """Returns whether a write has done something else because of the mistake."""
+    """Returns whether a write has done something else because of the mistake, and whether one was a deletion."""
     depends, has_deleted, reuses_keys = False, False, chance.random() < 0.5
     for _ in range(count):
         with contextlib.suppress(sqlite3.OperationalError):
@@ -47,7 +47,7 @@ def write_later(live, oracle, chance, count):
                 sql = sql.replace("VALUES (NULL", f"VALUES ({key}")
             print("later:", sql)
             depends |= rows_changed(oracle, sql) != 1
-    return depends
+    return depends, has_deleted
 
 
 def run_script(live, script, path, chance):
@@ -112,8 +112,11 @@ def test_random_mistakes(node, tmp_path, seed):
             for count in (0, 1, 2, 4, 8, 16):
                 print(f"{count} later writes")
                 live, oracle = copy_of(mistaken), copy_of(original)
-                depends = write_later(live, oracle, chance, count)
-                outcome = check_outcome(scripts, live, oracle, depends, tmp_path / "copy.db", chance)
+                depends, has_deleted = write_later(live, oracle, chance, count)
+                # Without a deletion, parents have only been edited.
+                accepted = f"_parents WHERE {int(count > 0 and not has_deleted)};"
+                chosen = [script.replace("_parents WHERE 0;", accepted) for script in scripts]
+                outcome = check_outcome(chosen, live, oracle, depends, tmp_path / "copy.db", chance)
                 assert outcome == "exact" or count > 0
                 outcomes[outcome] += 1
     print(outcomes)

@@ -6,7 +6,7 @@ import subprocess
 
 import pytest
 from test_diff import Database, folder, server, shell  # noqa: F401
-from test_undo_parents import CASES, OWNERS
+from test_undo_parents import BOB_BECOMES_EVE, CASES, EVE, KEYS, NO_CARD, OWNERS
 from test_undo_parents import shop as cards
 
 SHOP = [
@@ -94,9 +94,63 @@ def test_no_card_passes_to_a_row_that_has_the_key_of_a_reversed_parent(create, c
     assert undo_for_cards(create, case)[0] == CASES[case][-1]
 
 
-@pytest.mark.parametrize("case", ["two transactions", "replaced later"])
-def test_a_parent_whose_key_may_have_been_reused_since_is_named(create, case):
-    assert 'Note: the last row of "person"' in undo_for_cards(create, case)[1].replace('""', '"')
+@pytest.mark.parametrize("case", ["two transactions", "moved later", "swapped later", "replaced later",
+                                  "swapped and back", "replaced by one who stays"])
+def test_no_card_passes_to_a_row_that_has_taken_the_key_of_its_parent(create, case):
+    assert undo_for_cards(create, case)[0] == CASES[case][-1]
+
+
+@pytest.mark.parametrize("case", [case for case in KEYS if case != "generated"])
+def test_a_parent_that_may_be_another_row_changes_nothing(create, tmp_path, case):
+    parent, child, bob, card, eve = KEYS[case]
+    people = create(f"CREATE TABLE p (name, {parent})", f"CREATE TABLE c ({child})",
+                    f"INSERT INTO p VALUES ('Bob', {bob})", f"INSERT INTO c VALUES ({card})")
+    people.write("DELETE FROM c")
+    script = undo(people).stdout
+    assert "All is reversed" in shell(exported(people, tmp_path / "copy"), script).stdout
+    people.write("DELETE FROM p", f"INSERT INTO p VALUES ('Eve', {eve})")
+    assert "may be another row" in run_in(people, script).stderr and people.rows("SELECT * FROM c") == []
+    assert '"only edited"): rowid=1' in shell(exported(people, tmp_path / "copy"), script).stdout
+
+
+@pytest.mark.parametrize(("mistake", "words"), [
+    ([NO_CARD, BOB_BECOMES_EVE], ["--deleted"]),
+    (["UPDATE card SET owner = 1", BOB_BECOMES_EVE], ["--table", "card"])])
+def test_a_parent_that_is_not_reversed_must_be_as_before_the_mistake(create, mistake, words):
+    people = create(*cards())
+    people.write(*mistake)
+    owners = people.rows(OWNERS)
+    assert "may be another row" in run_in(people, undo(people, *words).stdout).stderr
+    assert people.rows(OWNERS) == owners
+
+
+def test_the_user_says_which_parents_were_only_edited(create):
+    people = create(*cards())
+    mistake = people.write("DELETE FROM card")
+    people.write("UPDATE person SET name = 'Anna' WHERE id = 1", BOB_BECOMES_EVE)
+    script = undo(people, "--to", mistake, "--skip-conflicts").stdout
+    people.execute(script.replace("_parents WHERE 0;", "_parents WHERE key_0 = 1;"))
+    assert people.rows(OWNERS) == [[10, "Anna"]]
+
+
+def test_a_row_without_a_parent_gets_none_that_is_newer(create, tmp_path):
+    people = create("SELECT 1")
+    people.execute(";\n".join(["PRAGMA foreign_keys=OFF", "BEGIN TRANSACTION", *cards(),
+                               "INSERT INTO card VALUES (30, 3)", "COMMIT;"]))
+    people.start = people.write("SELECT 1")
+    people.write("DELETE FROM card")
+    script = undo(people).stdout
+    assert "All is reversed" in shell(exported(people, tmp_path / "copy"), script).stdout
+    people.write(EVE)
+    assert "may be another row" in shell(exported(people, tmp_path / "copy"), script).stderr
+
+
+def test_a_changed_row_whose_key_may_have_been_reused_since_is_named(create):
+    club = create(*MEMBERS)
+    mistake = club.write("UPDATE member SET mail = NULL")
+    club.write("DELETE FROM member WHERE id = 3", "INSERT INTO member (visits) VALUES (1)")
+    said = run_in(club, undo(club, "--to", mistake).stdout).stdout
+    assert 'Note: the last row of "member"' in said.replace('""', '"')
 
 
 def test_a_table_whose_values_triggers_compute_from_the_mistaken_rows_is_named(create):

@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -28,8 +27,11 @@ class WantedKeys {
   void add(const DecodedRow& row, const std::vector<std::size_t>& columns) {
     size_ += run(add_, row, columns);
   }
-  void remove(const DecodedRow& row, const std::vector<std::size_t>& columns) {
-    size_ -= run(remove_, row, columns);
+  // Returns whether the key was wanted.
+  bool remove(const DecodedRow& row, const std::vector<std::size_t>& columns) {
+    const int removed = run(remove_, row, columns);
+    size_ -= removed;
+    return removed != 0;
   }
   bool empty() const { return size_ == 0; }
 
@@ -76,6 +78,12 @@ class WantedKeys {
   std::int64_t size_ = 0;
 };
 
+Row key_in(const DecodedRow& row, const std::vector<std::size_t>& columns) {
+  Row key;
+  for (const std::size_t column : columns) key.push_back(row.values[column]);
+  return key;
+}
+
 }  // namespace
 
 std::vector<std::size_t> columns_of_key(const RowLayout& layout, const ForeignKey& key,
@@ -89,26 +97,37 @@ std::vector<std::size_t> columns_of_key(const RowLayout& layout, const ForeignKe
   return columns;
 }
 
-void for_each_absent_parent(const StateComparison& comparison, const ForeignKey& key,
-                            const TableDifference& child,
-                            const std::function<void(const Row&)>& take) {
+void for_each_earlier_parent(const StateComparison& comparison, const ForeignKey& key,
+                             const TableDifference& child, const TableDifference* restored,
+                             const TakeParent& take) {
   ImageSchema& schema = comparison.earlier_schema();
   const StoredRows parent{.image = comparison.earlier_image(),
                           .layout = schema.layout(key.parent),
                           .root = schema.find(key.parent)->object.root};
   const auto of_child = columns_of_key(child.before.layout, key, &ForeignKey::Part::child);
   const auto of_parent = columns_of_key(parent.layout, key, &ForeignKey::Part::parent);
-  if (of_child.empty() || of_parent.empty()) return;
   WantedKeys wanted(key);
-  child.for_each_row([&](const DecodedRow* before, const DecodedRow*) {
-    if (before != nullptr) wanted.add(*before, of_child);
+  child.for_each_row([&](const DecodedRow* before, const DecodedRow* after) {
+    if (before != nullptr &&
+        (after == nullptr || key_in(*before, of_child) != key_in(*after, of_child)))
+      wanted.add(*before, of_child);
     return true;
   });
+  if (of_parent.empty()) {
+    const Row unknown(parent.layout.columns.size());
+    return wanted.for_each([&](const Row& values) { take(values, &unknown); });
+  }
+  if (restored != nullptr) {
+    restored->for_each_row([&](const DecodedRow* before, const DecodedRow* after) {
+      if (after == nullptr) wanted.remove(*before, of_parent);
+      return !wanted.empty();
+    });
+  }
   parent.for_each([&](const DecodedRow& row) {
-    wanted.remove(row, of_parent);
+    if (wanted.remove(row, of_parent)) take(key_in(row, of_parent), &row.values);
     return !wanted.empty();
   });
-  wanted.for_each(take);
+  wanted.for_each([&](const Row& values) { take(values, nullptr); });
 }
 
 }  // namespace quorate::diff

@@ -1,5 +1,4 @@
-// Finds the references that had no parent even before a mistake, as in an application that does not
-// enforce its foreign keys. Such rows come back as they were.
+// Finds the parents that the rows of a child table had before a mistake.
 #pragma once
 
 #include <functional>
@@ -14,10 +13,14 @@ namespace quorate::diff {
 std::vector<std::size_t> columns_of_key(const RowLayout& layout, const ForeignKey& key,
                                         std::string ForeignKey::Part::* name);
 
-// Passes on each value of the key that a deleted or changed row of the child had in the earlier
-// state, and no row of the parent. Reads the parent until it has found all others.
-void for_each_absent_parent(const StateComparison& comparison, const ForeignKey& key,
-                            const TableDifference& child,
-                            const std::function<void(const Row&)>& take);
+// Gets a value of the key, and its row. That is null if there was none, as in an application that
+// does not enforce its foreign keys. It has only NULLs if the parent's key is generated.
+using TakeParent = std::function<void(const Row& key, const Row* parent)>;
+
+// Passes on each value of the key that a row of the child has lost since the earlier state, but for
+// those whose parents are among the deleted rows of `restored`, which may be null.
+void for_each_earlier_parent(const StateComparison& comparison, const ForeignKey& key,
+                             const TableDifference& child, const TableDifference* restored,
+                             const TakeParent& take);
 
 }  // namespace quorate::diff

@@ -7,7 +7,6 @@
 
 #include "base/util/quoting.hpp"
 #include "engines/sqlite/diff/undo_sql/earlier_parents.hpp"
-#include "engines/sqlite/diff/undo_sql/exact_literal.hpp"
 
 namespace quorate::diff {
 
@@ -19,7 +18,8 @@ Reference::Reference(const UndoPlan& plan, std::size_t key, const std::vector<Un
       key_(plan.foreign_keys[key]),
       number_(key + 1),
       name_(fmt::format("_reversal_keys_{}", number_)),
-      conflicts_(conflicts) {
+      conflicts_(conflicts),
+      changed_(plan, key_, name_, stages) {
   if (key_.parts.front().parent.empty()) return;
   for (const UndoStage& stage : stages) {
     const std::string& table = stage.table().difference->name;
@@ -49,28 +49,18 @@ bool Reference::removes_parents() const {
                              [](const Side& each) { return each.stage.action() != insert; });
 }
 
-// A key that was missing even before the mistake counts as one that comes back.
 void Reference::write_definition(const ScriptSink& write) const {
-  std::string columns;
-  std::string names;
-  for (std::size_t i = 0; i < key_.parts.size(); ++i) {
-    columns += fmt::format(", key_{} {} COLLATE {}", i, key_.parts[i].affinity,
-                           quoted_name(key_.parts[i].collation));
-    names += fmt::format(", key_{}", i);
-  }
-  write(fmt::format(
-      "CREATE TEMP TABLE {0} (id, comes{1});\nCREATE INDEX temp.{0}_by_key ON {0} (comes{2});\n",
-      name_, columns, names));
-  if (!restores_children()) return;
-  const TableDifference& child = *children_.front().stage.table().difference;
-  std::string sql;
-  for_each_absent_parent(plan_.comparison, key_, child, [&](const Row& values) {
-    sql += sql.empty() ? "INSERT INTO " + name_ + " VALUES\n  (0, 1" : ",\n  (0, 1";
-    for (const Value& value : values)
-      append_exact_literal(sql.append(", "), value, child.after.image.encoding());
-    if (sql.append(")").size() >= kStagingStatementBytes) write(std::exchange(sql, {}) + ";\n");
-  });
-  if (!sql.empty()) write(sql + ";\n");
+  write(
+      fmt::format("CREATE TEMP TABLE {0} (id, comes, {1});\nCREATE INDEX temp.{0}_by_key ON {0} "
+                  "(comes, {2});\n",
+                  name_, key_columns(key_), key_names(key_)));
+  if (restores_children())
+    changed_.write_definition(*children_.front().stage.table().difference, write);
+}
+
+std::string Reference::removal() const {
+  return fmt::format("DROP TABLE IF EXISTS temp.{};\nDROP TABLE IF EXISTS temp.{};\n", name_,
+                     changed_.name());
 }
 
 std::string Reference::key_differs(const Side& side) const {
@@ -92,7 +82,7 @@ std::string Reference::matches(const Side& side, std::string_view state) const {
 }
 
 std::string Reference::link_rows() const {
-  std::string sql;
+  std::string sql = restores_children() ? changed_.drop_unchanged() : "";
   const auto for_each_state = [](const std::vector<Side>& sides, const auto& visit) {
     for (const Side& side : sides) {
       if (side.stage.action() != remove) visit(side, std::string_view("before"));
@@ -106,7 +96,6 @@ std::string Reference::link_rows() const {
                        side.stage.id_of("s"), state == "before" ? 1 : 0, values, side.stage.name(),
                        key_differs(side));
   });
-  if (parents_.empty()) return sql;
   for_each_state(children_, [&](const Side& side, std::string_view state) {
     const std::string id = side.stage.id_of("s");
     sql += fmt::format(
@@ -121,16 +110,24 @@ std::string Reference::link_rows() const {
 std::string Reference::leave_orphans(const Side& child) const {
   std::string has_values = key_differs(child);
   std::string is_parent = "1";
+  std::string is_changed = "1";
   for (std::size_t i = 0; i < child.columns.size(); ++i) {
     has_values += fmt::format(" AND s.before_{} IS NOT NULL", child.columns[i]);
     is_parent += fmt::format(" AND p.{} = +s.before_{}", quoted_name(key_.parts[i].parent),
                              child.columns[i]);
+    is_changed += fmt::format(" AND w.key_{} = +s.before_{}", i, child.columns[i]);
   }
-  return child.stage.leave_where(
+  const std::string parent = "a row's parent in " + quoted_name(key_.parent);
+  const std::string orphans = child.stage.leave_where(
       fmt::format("{}\n    AND NOT EXISTS (SELECT 1 FROM {} AS k WHERE {})\n"
                   "    AND NOT EXISTS (SELECT 1 FROM main.{} AS p WHERE {})",
                   has_values, name_, matches(child, "before"), quoted_name(key_.parent), is_parent),
-      "a row's parent in " + quoted_name(key_.parent) + " is missing");
+      parent + " is missing");
+  return orphans +
+         child.stage.leave_where(
+             fmt::format("{} AND EXISTS (SELECT 1 FROM {} AS w WHERE {})", has_values,
+                         changed_.name(), is_changed),
+             parent + " has changed, and may be another row (search the SQL for \"only edited\")");
 }
 
 std::string Reference::leave_rows() const {

@@ -1,13 +1,13 @@
 // Writes the SQL that follows one foreign key through an undo. The script gives the same result
-// whether its connection enforces foreign keys or not: it leaves no new orphan, and starts no
-// cascade into a row that it has not staged.
+// whether its connection enforces foreign keys or not: it leaves no new orphan, gives no row
+// another parent, and starts no cascade into a row that it has not staged.
 #pragma once
 
 #include <cstddef>
 #include <string>
 #include <vector>
 
-#include "engines/sqlite/diff/undo_sql/undo_stage.hpp"
+#include "engines/sqlite/diff/undo_sql/changed_parents.hpp"
 
 namespace quorate::diff {
 
@@ -24,7 +24,7 @@ class Reference {
 
   // Creates a temporary table for the parents' keys that come and go.
   void write_definition(const ScriptSink& write) const;
-  std::string removal() const { return "DROP TABLE IF EXISTS temp." + name_ + ";\n"; }
+  std::string removal() const;
   // Both are steps of a trigger. All keys link their rows before any row is left.
   std::string link_rows() const;
   std::string leave_rows() const;
@@ -47,6 +47,7 @@ class Reference {
   const std::size_t number_;
   const std::string name_;
   Conflicts& conflicts_;
+  const ChangedParents changed_;
   std::vector<Side> parents_;
   std::vector<Side> children_;
 };

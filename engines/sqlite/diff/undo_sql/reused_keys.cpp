@@ -12,15 +12,12 @@ namespace quorate::diff {
 std::string note_reused_keys(const UndoPlan& plan, const std::string& table) {
   constexpr std::size_t kMaxComparedBytes = 4'096;
   const StateComparison& comparison = plan.comparison;
-  const ImageSchema::Table* const earlier = comparison.earlier_schema().find(table);
-  const bool is_reversed = plan.triggers.contains(earlier->listed.name);
-  ImageSchema& schema = is_reversed ? comparison.later_schema() : comparison.earlier_schema();
+  ImageSchema& schema = comparison.later_schema();
   const ImageSchema::Table* const found = schema.find(table);
   const RowLayout& layout = schema.layout(table);
-  if (found == nullptr || !layout.is_keyed_by_rowid || !obstacle_in_layout(table, layout).empty() ||
-      !first_keyword(found->object.sql, {"AUTOINCREMENT"}).empty())
+  if (!layout.is_keyed_by_rowid || !first_keyword(found->object.sql, {"AUTOINCREMENT"}).empty())
     return "";
-  const DatabaseImage& image = is_reversed ? comparison.later_image() : comparison.earlier_image();
+  const DatabaseImage& image = comparison.later_image();
   const std::optional<DecodedRow> last = StoredRows{image, layout, found->object.root}.last();
   if (!last) return "";
   // A column that the table has lost since is found in the outer query instead.
@@ -30,7 +27,7 @@ std::string note_reused_keys(const UndoPlan& plan, const std::string& table) {
     if (last->omitted.contains(i) || size_of(last->values[i]) > kMaxComparedBytes) continue;
     const std::string column = quoted_name(layout.columns[i].name);
     append_exact_literal(values.append(values.empty() ? "" : ", "), last->values[i],
-                         comparison.later_image().encoding());
+                         image.encoding());
     values += " AS " + column;
     is_same += fmt::format(" AND {0} IS _reversal_last.{0} COLLATE BINARY", column);
   }

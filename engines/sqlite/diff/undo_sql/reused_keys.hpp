@@ -9,7 +9,7 @@
 namespace quorate::diff {
 
 // Returns a step of a trigger that adds a note unless the last row is still as it was. It is empty
-// if the table never reuses a key.
+// if the table never reuses a key. The plan must update rows of the table.
 std::string note_reused_keys(const UndoPlan& plan, const std::string& table);
 
 }  // namespace quorate::diff

@@ -24,6 +24,11 @@ std::string rollback_if(const std::string& condition, const std::string& cause) 
                      quoted_text("Nothing was reversed: " + cause + "."), condition);
 }
 
+// The plus keeps SQLite from choosing another index than the key's.
+std::string is_identical(const std::string& left, const std::string& right) {
+  return fmt::format("(+{0} IS +{1} COLLATE BINARY AND typeof({0}) = typeof({1}))", left, right);
+}
+
 StagedRows::StagedRows(const ReversedTable& table, std::size_t number, Action action)
     : table_(table),
       layout_(table_.difference->before.layout),
@@ -68,17 +73,10 @@ std::string StagedRows::has_key(const std::string& row, const std::string& stage
   return fmt::format("{}", fmt::join(terms, " AND "));
 }
 
-// The plus keeps SQLite from choosing another index than the key's.
-std::string StagedRows::is_exactly(std::size_t number, const std::string& staged) const {
-  return fmt::format(
-      "\n      AND (+p.{0} IS s.{1} COLLATE BINARY AND typeof(p.{0}) = typeof(s.{1}))",
-      column(number), staged);
-}
-
 std::string StagedRows::has_values(std::string_view state) const {
   std::string terms;
   for (std::size_t i = 0; i < layout_.columns.size(); ++i)
-    terms += is_exactly(i, fmt::format("{}_{}", state, i));
+    terms += "\n      AND " + is_identical("p." + column(i), fmt::format("s.{}_{}", state, i));
   return terms;
 }
 

@@ -34,6 +34,8 @@ inline constexpr std::string_view kTrustSchema = "PRAGMA trusted_schema = ON;\n"
 
 // Returns a step of a trigger that ends the transaction if the condition holds.
 std::string rollback_if(const std::string& condition, const std::string& cause);
+// Returns the condition that two values have the same type and bytes.
+std::string is_identical(const std::string& left, const std::string& right);
 
 class StagedRows {
  public:
@@ -55,8 +57,7 @@ class StagedRows {
   std::string column(std::size_t number) const;
   std::string staged_key(std::size_t number) const;
   std::string has_key(const std::string& row, const std::string& staged) const;
-  // These two return terms, each after AND.
-  std::string is_exactly(std::size_t number, const std::string& staged) const;
+  // Returns terms, each after AND.
   std::string has_values(std::string_view state) const;
   std::string row_exists(const std::string& more) const;
   std::string for_any(const std::string& condition) const;

@@ -125,10 +125,7 @@ class UndoScript {
       if (stage.action() == update && !plan_.text_tables.contains(table))
         found_by_key.insert(table);
     }
-    for (const Reference& reference : references_) {
-      write_(reference.link_rows());
-      if (reference.restores_children()) found_by_key.insert(reference.key().parent);
-    }
+    for (const Reference& reference : references_) write_(reference.link_rows());
     for (const UndoStage& stage : stages_) write_(stage.leave_missing_rows());
     for (const Reference& reference : references_) write_(reference.leave_rows());
     for (const std::string& table : found_by_key) write_(note_reused_keys(plan_, table));

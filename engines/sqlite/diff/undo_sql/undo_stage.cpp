@@ -13,10 +13,6 @@ namespace {
 constexpr std::string_view kRefusedByConstraint =
     "a constraint refuses a row, as when a newer one has its UNIQUE value";
 
-std::string is_identical(const std::string& left, const std::string& right) {
-  return fmt::format("(+{0} IS +{1} COLLATE BINARY AND typeof({0}) = typeof({1}))", left, right);
-}
-
 const TextTable* text_table_of(const UndoPlan& plan, std::size_t table) {
   const auto found = plan.text_tables.find(plan.tables[table].difference->name);
   return found == plan.text_tables.end() ? nullptr : &found->second;
