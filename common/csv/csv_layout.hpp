@@ -38,6 +38,11 @@ struct CsvTarget {
 };
 
 struct CsvColumn {
+  // Returns an empty field if the record ends before this column.
+  CsvField field_in(const CsvRecord& record) const {
+    return field < record.fields.size() ? record.fields[field] : CsvField{};
+  }
+
   // Its position in a record.
   std::size_t field = 0;
   std::string name;

@@ -36,10 +36,8 @@ Result<const CsvRow*> CsvRows::next() {
   row_.record = *record;
   const bool is_escaped = plan_.escapes.add(**record);
   if (auto certain = plan_.escapes.check(plan_.options); !certain) return fail(certain);
-  const std::vector<CsvField>& fields = row_.record->fields;
   for (std::size_t i = 0; i < plan_.rules.size(); ++i) {
-    const std::size_t place = plan_.layout.columns[i].field;
-    CsvField field = place < fields.size() ? fields[place] : CsvField{};
+    CsvField field = plan_.layout.columns[i].field_in(**record);
     if (is_escaped && is_escaped_formula(field.text)) field.text.remove_prefix(1);
     const Result<TextValue> value = convert(i, field);
     if (!value) return fail(value);

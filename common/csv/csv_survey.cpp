@@ -1,5 +1,6 @@
 #include "common/csv/csv_survey.hpp"
 
+#include <algorithm>
 #include <set>
 #include <utility>
 
@@ -163,19 +164,43 @@ Result<void> CsvSurvey::add_records(std::string_view text, bool is_last) {
     if (!record) return fail(record);
     if (*record == nullptr) return {};
     const bool is_escaped = escapes_.add(**record);
-    const std::vector<CsvField>& fields = (*record)->fields;
-    const auto field_of = [&](std::size_t column) {
-      const std::size_t field = layout_.columns[column].field;
-      return field < fields.size() ? fields[field] : CsvField{};
-    };
     for (std::size_t i = 0; i < conversions_.size(); ++i) {
-      CsvField field = field_of(i);
+      CsvField field = layout_.columns[i].field_in(**record);
       if (is_escaped && is_escaped_formula(field.text)) field.text.remove_prefix(1);
       if (auto fits = try_conversion(i, (*record)->line, field); !fits) return fits;
     }
-    for (const std::size_t i : numeric_columns_) columns_[i].add((*record)->line, field_of(i).text);
-    for (const std::size_t i : blob_columns_) blobs_[i].add((*record)->line, field_of(i));
+    survey_numbers(**record);
+    for (const std::size_t i : blob_columns_)
+      blobs_[i].add((*record)->line, layout_.columns[i].field_in(**record));
   }
+}
+
+void CsvSurvey::survey_numbers(const CsvRecord& record) {
+  bool has_number = false;
+  for (const std::size_t i : numeric_columns_) {
+    const std::uint64_t before = columns_[i].numbers;
+    columns_[i].add(record.line, layout_.columns[i].field_in(record).text);
+    has_number = has_number || columns_[i].numbers != before;
+  }
+  if (!std::exchange(has_row_, true) && !has_number && layout_.header_line != 0)
+    units_line_ = record.line;
+  totals_line_ = has_number ? record.line : 0;
+  const auto label = std::ranges::find_if_not(record.fields, is_blank_cell, &CsvField::text);
+  label_field_ = static_cast<std::size_t>(label - record.fields.begin());
+}
+
+Result<void> CsvSurvey::check_lone_text(std::size_t column, std::size_t place) const {
+  const ColumnSurvey& survey = columns_[column];
+  if (survey.texts != 1 || survey.numbers < 2 || !options_.types.empty()) return {};
+  const bool is_total = records_->is_over() && survey.text.line == totals_line_ &&
+                        layout_.columns[column].field == label_field_;
+  if (!is_total && survey.text.line != units_line_) return {};
+  return csv_line_error(survey.text.line,
+                        std::string(" may be a row of ") + (is_total ? "totals: " : "units: ") +
+                            shown_cell(survey.text.text) + " is the only text in the column " +
+                            quoted_name(layout_.columns[column].name) +
+                            ". Delete the line, or keep it as a row with " +
+                            options_.spelled("types", std::string(place, ',') + "TEXT") + ".");
 }
 
 Result<void> CsvSurvey::try_conversion(std::size_t column, std::uint64_t line,
@@ -215,6 +240,9 @@ Result<ColumnRule> CsvSurvey::plan_column(CsvPlan& plan, CsvColumn& column, std:
   if (is_new && blobs_[place].has_only_literals() && options_.blobs != BlobForm::text)
     column.type = "BLOB";
   const bool is_inferred = is_new && column.type.empty();
+  if (is_inferred) {
+    if (auto is_row = check_lone_text(place, plan.rules.size()); !is_row) return fail(is_row);
+  }
   ColumnConversion conversion = conversion_of(column, layout_, options_, target_.dialect);
   ColumnSpelling& spelling = conversion.spelling();
   spelling.is_settled = true;

@@ -30,6 +30,9 @@ class CsvSurvey {
   Result<void> begin(bool is_whole);
   Result<void> add_records(std::string_view text, bool is_last);
   Result<void> try_conversion(std::size_t column, std::uint64_t line, const CsvField& field);
+  void survey_numbers(const CsvRecord& record);
+  // Fails if a row of units or totals may be all that keeps the new column from being numeric.
+  Result<void> check_lone_text(std::size_t column, std::size_t place) const;
   // Returns what the columns agree on.
   ColumnSpelling spelling_of_file();
   // Gives the column its type if it has none.
@@ -51,6 +54,12 @@ class CsvSurvey {
   std::vector<ColumnSurvey::Example> undecided_;
   std::vector<std::size_t> numeric_columns_;
   std::vector<std::size_t> blob_columns_;
+  bool has_row_ = false;
+  // The line of the first row if it has no number, and that of the last one if it has one; else 0.
+  std::uint64_t units_line_ = 0;
+  std::uint64_t totals_line_ = 0;
+  // The first field of the last row that is not blank.
+  std::size_t label_field_ = 0;
 };
 
 }  // namespace quorate

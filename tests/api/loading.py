@@ -41,7 +41,7 @@ def load_csv(way, server, folder, data, table="t", **options):
     assert done.returncode in (0, 1), done.stderr
     said = done.stderr.decode()
     for name in ("separator", "header_line", "spaces", "empty_rows", "repeated_headers", "formulas", "blobs",
-                 "decimal", "conversions"):
+                 "decimal", "conversions", "types"):
         said = said.replace(f"--{name.replace('_', '-')} ", f"{name}=")
     return done.returncode == 0, said
 

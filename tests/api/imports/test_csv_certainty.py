@@ -27,6 +27,8 @@ def test_a_well_formed_file_is_read_as_written(server, load):
          [["Soup", "salt;1 tsp\nleek;2\nwater;1 l"], ["Tea", "leaf;1\nwater;2 dl\nmilk;1 dl"]]),
         ("mail,stars,\na,n/a,\nb,n/a,\nc,n/a,bounced\nd,4,\ne,5,\n", ["mail", "stars", "column_3"],
          [["a", "n/a", None], ["b", "n/a", None], ["c", "n/a", "bounced"], ["d", "4", None], ["e", "5", None]]),
+        ("id,fee\n1,n/a\n2,5\n3,7\n", ["id", "fee"], [[1, "n/a"], [2, "5"], [3, "7"]]),
+        ("id,fee\n1,5\n2,7\n3,n/a\n", ["id", "fee"], [[1, "5"], [2, "7"], [3, "n/a"]]),
         ("a,b\nx,1;2;3\ny,4;5;6\n", ["a", "b"], [["x", "1;2;3"], ["y", "4;5;6"]]),
         ("a,b\n" + "x, y\n" * 12, ["a", "b"], [["x", " y"]] * 12),
         ("a\nx\n\n \n", ["a"], [["x"], [None], [" "]]),
@@ -51,6 +53,8 @@ def test_a_file_with_two_readings_is_refused_until_an_option_decides(server, loa
         ("name;price, net\ntea;1,5\n", "separator", "comma", [["tea;1", 5]]),
         ("1,b\n1,b\n", "header_line", 0, [[1, "b"]] * 2),
         ('"a,b","c,d"\n"a,b","c,d"\n', "repeated_headers", "keep", [["a,b", "c,d"]]),
+        ("id,fee\n1,5\n2,7\nTotal,12\n", "types", "TEXT", [["1", 5], ["2", 7], ["Total", 12]]),
+        ("id,fee\n,EUR\n1,5\n2,7\n", "types", ",TEXT", [[None, "EUR"], [1, "5"], [2, "7"]]),
         ('a\n"\'=SUM(1,2)"\n', "formulas", "unescape", [["=SUM(1,2)"]]),
         ('a\n"\'=SUM(1,2)"\n', "formulas", "keep", [["'=SUM(1,2)"]]),
     ):
