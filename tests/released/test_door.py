@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+import re
 import shutil
 import signal
 import sqlite3
@@ -117,13 +118,49 @@ def test_the_last_copy_is_recovered_without_the_door(unpack, release):
     cluster.check_users()
 
 
+def set_counts(cluster, name, count):
+    with contextlib.closing(sqlite3.connect(cluster.directory / name / "data.db")) as database:
+        database.executescript(f"UPDATE stock SET count = {count}")
+
+
+def kept_counts(cluster):
+    """Returns each node and count that is in a file which the door has set aside."""
+    found = set()
+    for file in cluster.directory.glob("*/data.db.before-upgrade*"):
+        if re.fullmatch(r"\.before-upgrade(-\d+)?", file.suffix):
+            assert file.stat().st_mode & 0o077 == 0
+            with contextlib.closing(sqlite3.connect(file)) as database:
+                found |= {(file.parent.name, count) for count, in database.execute("SELECT count FROM stock")}
+    return found
+
+
 @pytest.mark.parametrize("name", ["n1", "n2"])
 def test_the_copy_of_the_majority_is_kept(unpack, name):
     cluster = unpack("661975b/embedded_stopped")
-    with contextlib.closing(sqlite3.connect(cluster.directory / name / "data.db")) as database:
-        database.executescript("UPDATE stock SET count = -1")
+    set_counts(cluster, name, -1)
     cluster.start()
     cluster.check_all()
+    assert kept_counts(cluster) == {(name, -1)}
+
+
+def test_copies_without_a_majority_are_set_aside_whenever_the_process_is_killed(unpack, die_at_call):
+    counts = {"n1": -1, "n2": -2, "n3": -3}
+    for step in range(1, MAX_STEPS, STRIDE):
+        cluster = unpack("661975b/embedded_stopped")
+        for name, count in counts.items():
+            set_counts(cluster, name, count)
+        victim = cluster["all"]
+        victim.start(variables={"LD_PRELOAD": str(die_at_call), "DIE_AT_CALL": str(step)})
+        cluster.wait_until(lambda victim=victim: not victim.is_running or victim.is_ready())
+        was_upgraded = victim.log().count(UPGRADED) == len(counts)
+        victim.kill()
+        cluster.start()
+        [[chosen]] = victim.rows("SELECT DISTINCT count FROM stock")
+        assert chosen in counts.values()
+        assert kept_counts(cluster) == {(name, count) for name, count in counts.items() if count != chosen}
+        if was_upgraded:
+            return
+    pytest.fail("the upgrade never ended")
 
 
 def test_a_backup_restores_a_moment_after_it_from_the_snapshot_before_it(unpack):

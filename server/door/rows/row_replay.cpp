@@ -1,5 +1,7 @@
 #include "server/door/rows/row_replay.hpp"
 
+#include <spdlog/spdlog.h>
+
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -8,6 +10,7 @@
 #include "base/files/links.hpp"
 #include "core/replica/replica_restore.hpp"
 #include "core/storage/snapshot_files.hpp"
+#include "core/storage/unused_path.hpp"
 #include "core/wire/outcome_codec.hpp"
 #include "core/writing/held_batch.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
@@ -27,6 +30,12 @@ KeyedOutcome outcome_of_switch(const RestoreEnd& end, const WriteReceipt& receip
   return {.key = "\nswitched",
           .keep_us = kHourUs,
           .bytes = encode(KeptOutcome{.request = {.low = end.last_write}, .receipt = receipt})};
+}
+
+ContentDigest digest_without_faults(SQLite::Database& database) {
+  ContentDigest content = digest_content(database);
+  content.tables.erase(std::string(kFaults));
+  return content;
 }
 
 }  // namespace
@@ -112,12 +121,36 @@ Result<void> RowReplay::replace(const Entry& entry, const RestoreEnd& end) {
   std::filesystem::copy_file(with_suffix(log_, ".replacement"), prepared);
   std::filesystem::resize_file(prepared, end.total_bytes);
   if (end.is_switch) {
+    if (auto kept = keep_if_different(prepared); !kept) return kept;
     add_state(prepared, next, {outcome_of_switch(end, receipt)});
   } else {
     next.digest = chain(next.digest, end.digest);
     throw_if_failed(mark_as_row_snapshot(prepared, next, outcomes_of_restore(end, receipt)));
   }
   return install(prepared);
+}
+
+// Each node compares for itself, because it may have missed the leader's choice. The database stays
+// in place, so a restart repeats this step.
+Result<void> RowReplay::keep_if_different(const std::filesystem::path& base) {
+  const bool is_only_copy =
+      std::ranges::count(meta().membership.members, false, &Member::witness) == 1;
+  if (own_.node_id.empty() || is_only_copy) return {};
+  Result<ContentDigest> own = digest_rows();
+  if (!own) return fail(own);
+  own->tables.erase("_cluster_keys");
+  SQLite::Database chosen = open_without_log(base);
+  if (*own == digest_without_faults(chosen)) return {};
+  const std::filesystem::path kept = unused_path(database_.string() + ".before-upgrade");
+  const auto write = [this](const std::filesystem::path& to) {
+    create_database(to);
+    keep_private(to);
+    return copy_rows(database_, to);
+  };
+  if (auto copied = copy_database(database_, kept, write); !copied) return fail(copied);
+  spdlog::warn("the rows of node {} differ from those that all nodes get, and are kept in {}",
+               own_.node_id, kept.string());
+  return {};
 }
 
 void RowReplay::add_state(const std::filesystem::path& base, const ClusterMeta& meta,
@@ -173,9 +206,7 @@ Result<ContentDigest> RowReplay::digest_rows() {
     Connection reading(database_, Connection::Access::read);
     reading.database().exec("BEGIN");
     if (auto sound = check_for_damage(reading.database()); !sound) return fail(sound);
-    ContentDigest content = digest_content(reading.database());
-    content.tables.erase(std::string(kFaults));
-    return content;
+    return digest_without_faults(reading.database());
   });
 }
 

@@ -35,7 +35,8 @@ class RowReplay {
 
   // Precondition of the rest: !has_pages().
   const ClusterMeta& meta() const;
-  // Takes the next entry.
+  // Takes the next entry. If the switch has other rows than a node's database, this first copies
+  // that to DATABASE.before-upgrade. It does not for a backup, whose `own` has no node_id.
   Result<void> add(const Entry& entry);
   // Returns quarantined if the file is older than its WAL.
   Result<void> check_health();
@@ -60,6 +61,7 @@ class RowReplay {
   Result<void> add_part(const Entry& entry);
   Result<void> add_restore(const Entry& entry);
   Result<void> replace(const Entry& entry, const RestoreEnd& end);
+  Result<void> keep_if_different(const std::filesystem::path& base);
   void add_state(const std::filesystem::path& base, const ClusterMeta& meta,
                  const std::vector<KeyedOutcome>& outcomes);
   Result<void> install(const std::filesystem::path& prepared);
