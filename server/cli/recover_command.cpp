@@ -10,6 +10,7 @@
 #include "server/cluster/cluster_files.hpp"
 #include "server/cluster/copy_report.hpp"
 #include "server/cluster/recovery.hpp"
+#include "server/door/former_copy.hpp"
 
 namespace quorate {
 namespace {
@@ -78,7 +79,7 @@ int finish_recovery(const LocalCopy& kept, const std::vector<LocalCopy>& copies,
 }  // namespace
 
 int run_recover(const RecoverOptions& options, std::istream& in, std::ostream& out) {
-  const auto found = find_copies(options.cluster.nodes);
+  const auto found = find_copies(options.cluster.nodes, door::predates_databases);
   if (!found) {
     const bool is_mistake = found.error().code != ErrorCode::io_error;
     return refuse(found.error().message, is_mistake ? kConfigurationMistake : EXIT_FAILURE);

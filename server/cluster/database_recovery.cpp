@@ -316,8 +316,7 @@ Result<RecoveryLosses> recover_databases(const LocalCopy& kept, const RecoveryCh
   auto former_log = FormerLog::open(kept.log_directory);
   if (!former_log) return fail(former_log);
   Result<FormerCatalog> former = read_former_catalog(kept.node, kept.meta.cluster_id, *former_log);
-  // Only a cluster without the marker is certain to have had no other database.
-  if (!former && (choices.only_main || stored->membership.format < ClusterFormat::databases))
+  if (!former && (choices.only_main || kept.has_only_main))
     former = rescue_cluster_state(*former_log);
   if (former && choices.only_main) former->catalog.drop_databases();
   if (!former) return fail(former.error().code, about_lost_catalog(former.error().message));

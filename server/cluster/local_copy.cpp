@@ -5,7 +5,6 @@
 #include <fstream>
 
 #include "engines/sqlite/read/database_inspection.hpp"
-#include "server/cluster/node_databases.hpp"
 #include "server/cluster/recovery.hpp"
 
 namespace quorate {
@@ -32,33 +31,7 @@ Result<void> read_log(LocalCopy& copy) {
   return {};
 }
 
-bool tells_of_databases(const Entry& entry) {
-  if (entry.kind != EntryKind::membership) return entry.kind == EntryKind::catalog;
-  return parse_membership(*entry.payload).value_or(Membership()).format >= ClusterFormat::databases;
-}
-
-// After a crash, only the log may tell of the upgrade: the state of `main`, which has the members,
-// can be behind its copy, and the catalog is stored later.
-Result<bool> has_further_databases(const LocalCopy& copy) {
-  const auto files = list_database_files(copy.node);
-  if (!files) return fail(files);
-  if (copy.meta.membership.format >= ClusterFormat::databases ||
-      fs::exists(catalog_file_of(copy.node)) || !files->empty() ||
-      (copy.log.base && copy.log.base->membership.format >= ClusterFormat::databases))
-    return true;
-  if (!fs::exists(copy.log_directory)) return false;
-  bool is_upgraded = false;
-  const auto look = [&](LogOffset place, bool, std::string_view content) -> Result<void> {
-    const auto frame = decode_log_frame(place, content);
-    if (!frame) return fail(frame);
-    is_upgraded = is_upgraded || std::ranges::any_of(frame->entries, tells_of_databases);
-    return {};
-  };
-  const auto read = LogSegments::inspect(copy.log_directory, look);
-  return read ? Result<bool>(is_upgraded) : fail(read);
-}
-
-Result<void> read_copy(LocalCopy& copy) {
+Result<void> read_copy(LocalCopy& copy, const HasOnlyMain& has_only_main) {
   const NodeConfig& node = copy.node;
   if (!fs::exists(node.database))
     return fail(ErrorCode::not_found, "There is no database at " + node.database + ".");
@@ -78,16 +51,17 @@ Result<void> read_copy(LocalCopy& copy) {
                 "or move " +
                     snapshot + " away.");
   }
-  const Result<bool> is_surveyed = is_being_recovered(node) ? false : has_further_databases(copy);
-  if (!is_surveyed) return fail(is_surveyed);
-  if (!*is_surveyed) return {};
+  const Result<bool> only_main = has_only_main(copy);
+  if (!only_main) return fail(only_main);
+  copy.has_only_main = *only_main;
+  if (copy.has_only_main || is_being_recovered(node)) return {};
   auto survey = survey_databases(node, copy.meta.cluster_id, copy.log_directory);
   if (!survey) return fail(survey);
   copy.further = std::move(*survey);
   return {};
 }
 
-Result<LocalCopy> find_copy(const NodeConfig& node) {
+Result<LocalCopy> find_copy(const NodeConfig& node, const HasOnlyMain& has_only_main) {
   LocalCopy copy{.node = node, .id = node.id, .lock = {}};
   if (fs::exists(node.log)) {
     auto lock = DirectoryLock::try_take(node.log, "quorate recover");
@@ -99,18 +73,19 @@ Result<LocalCopy> find_copy(const NodeConfig& node) {
     }
     copy.lock = std::move(*lock);
   }
-  if (auto read = read_copy(copy); !read) copy.error = read.error();
+  if (auto read = read_copy(copy, has_only_main); !read) copy.error = read.error();
   return copy;
 }
 
 }  // namespace
 
-Result<std::vector<LocalCopy>> find_copies(const std::vector<NodeConfig>& nodes) {
+Result<std::vector<LocalCopy>> find_copies(const std::vector<NodeConfig>& nodes,
+                                           const HasOnlyMain& has_only_main) {
   std::vector<LocalCopy> copies;
   const LocalCopy* first = nullptr;
   copies.reserve(nodes.size());
   for (const NodeConfig& node : nodes) {
-    auto copy = find_copy(node);
+    auto copy = find_copy(node, has_only_main);
     if (!copy) return fail(copy);
     copies.push_back(std::move(*copy));
     const LocalCopy& found = copies.back();

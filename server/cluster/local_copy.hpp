@@ -2,6 +2,7 @@
 // Nothing is changed. Blocks.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -33,8 +34,10 @@ struct LocalCopy {
   std::string quarantine = {};
   // Where `log` was read.
   std::string log_directory = {};
-  // The databases besides `main`. nullopt if the cluster has never had any, or if a recovery that
-  // keeps this copy has begun.
+  // The cluster is certain to have had no other database, so it needs no catalog.
+  bool has_only_main = false;
+  // The databases besides `main`. nullopt in that case, or if a recovery that keeps this copy has
+  // begun.
   std::optional<DatabaseSurvey> further = {};
 
   bool is_absent() const { return error && error->code == ErrorCode::not_found; }
@@ -42,8 +45,12 @@ struct LocalCopy {
   Index end() const { return meta.applied.index + log.entries.size(); }
 };
 
+// Returns LocalCopy::has_only_main, from the members above that one.
+using HasOnlyMain = std::function<Result<bool>(const LocalCopy&)>;
+
 // Reads the files of all nodes. Errors: io_error (another process uses them), not_found (there is
 // no copy), identity_mismatch (they belong to different clusters).
-Result<std::vector<LocalCopy>> find_copies(const std::vector<NodeConfig>& nodes);
+Result<std::vector<LocalCopy>> find_copies(const std::vector<NodeConfig>& nodes,
+                                           const HasOnlyMain& has_only_main);
 
 }  // namespace quorate

@@ -175,10 +175,7 @@ Result<void> begin_recovery(const LocalCopy& kept, const std::string& cluster_id
     const LogIdentity identity{.cluster_id = cluster_id, .node = member.id};
     if (auto done = (*log)->set_identity(identity); !done) return done;
     const Membership membership{
-        .members = {member},
-        .format = std::max(kept.meta.membership.format,
-                           kept.further ? ClusterFormat::databases : ClusterFormat::pages),
-        .settings = kept.meta.membership.settings};
+        .members = {member}, .format = kNewestFormat, .settings = kept.meta.membership.settings};
     return (*log)->install(kept.meta.applied, membership);
   };
   const Result<void> written = write_log();
