@@ -30,6 +30,10 @@ struct StoredLog {
   std::vector<std::pair<Index, Membership>> memberships;
 
   bool belongs_to_cluster() const { return !membership.members.empty() || !memberships.empty(); }
+  // Committed or not.
+  const Membership& latest_membership() const {
+    return memberships.empty() ? membership : memberships.back().second;
+  }
   // The last entry. The node with the greatest one can get the votes of all others (Raft §5.4.1).
   Position last() const {
     return {.index = last_index, .term = term_starts.empty() ? base.term : term_starts.back().term};

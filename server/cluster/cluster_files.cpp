@@ -197,7 +197,7 @@ Result<void> open_database(const std::string& engine_name, const NodeConfig& nod
                            bool is_checked) {
   Result<void> opened = read_database(engine_name, node, files);
   if (!opened && opened.error().code == ErrorCode::corrupt &&
-      (has_other_copies(node, files.latest_membership()) || has_further_files(node))) {
+      (has_other_copies(node, files.stored.latest_membership()) || has_further_files(node))) {
     if (auto done = set_database_aside(node, opened.error()); !done) return done;
     opened = read_database(engine_name, node, files);
   }
@@ -331,7 +331,7 @@ Result<void> replace_lost_database(const NodeConfig& node, NodeFiles& files, Con
   const std::string lost = "Node " + node.id + " has lost its database.";
   spdlog::warn("{} It re-syncs from another node, if there is one; see quorate status.", lost);
   if (auto marked = write_quarantine_marker(node, lost); !marked) return marked;
-  if (!has_other_copies(node, files.latest_membership())) {
+  if (!has_other_copies(node, files.stored.latest_membership())) {
     if (auto kept = set_state_aside(node); !kept) return kept;
   }
   files.quarantined = true;

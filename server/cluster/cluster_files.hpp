@@ -35,10 +35,6 @@ struct NodeFiles {
   // Returns whether the node belongs to a cluster. The log decides, because a node that has lost
   // its log no longer knows what it promised.
   bool belongs_to_cluster() const { return stored.belongs_to_cluster(); }
-  // Returns the latest membership in the log, committed or not.
-  const Membership& latest_membership() const {
-    return stored.memberships.empty() ? stored.membership : stored.memberships.back().second;
-  }
   // Empty if the node belongs to no cluster.
   std::string cluster_id() const { return belongs_to_cluster() ? log_identity.cluster_id : ""; }
 };

@@ -176,11 +176,11 @@ Result<std::unique_ptr<ClusterMember>> ClusterMember::open(ClusterConfig config,
   // database is lost, the log still has this information.
   if (files->meta) {
     node.preferred_leader = files->meta->role == "master";
-  } else if (const Member* self = files->latest_membership().find(node.id)) {
+  } else if (const Member* self = files->stored.latest_membership().find(node.id)) {
     node.preferred_leader = self->preferred;
   }
   // A witness's directory looks like that of a data node that has lost its database.
-  const Membership stored = files->latest_membership();
+  const Membership stored = files->stored.latest_membership();
   if (const Member* self = stored.find(node.id);
       self != nullptr && self->witness && !node.witness && !files->meta) {
     return fail(ErrorCode::identity_mismatch,
@@ -200,12 +200,13 @@ Result<std::unique_ptr<ClusterMember>> ClusterMember::open(ClusterConfig config,
   impl->belongs = files->belongs_to_cluster();
   impl->token_holders = &services.token_holders;
   impl->notes = &services.notes;
-  impl->admission.emplace(node.id, services, files->latest_membership());
+  impl->admission.emplace(node.id, services, files->stored.latest_membership());
   auto options = member_peer_options(config, files->cluster_id(), files->stored.instance);
   if (!options) return fail(options);
   options->self.has_admin_token = services.token_holders.includes_self();
   if (impl->belongs) {
-    if (auto checked = impl->check_for_original(config, *options, files->latest_membership());
+    if (auto checked =
+            impl->check_for_original(config, *options, files->stored.latest_membership());
         !checked)
       return fail(checked);
   }

@@ -135,7 +135,7 @@ Result<void> take_out_lost(const ClusterConfig& config, FilesById& files) {
     if (latest == nullptr || rank(each) > rank(*latest)) latest = &each;
   }
   if (latest == nullptr) return {};
-  const Membership& before = latest->latest_membership();
+  const Membership& before = latest->stored.latest_membership();
   Membership after = before;
   std::size_t present = 0;
   for (const Member& member : before.members) {

@@ -67,8 +67,7 @@ Result<void> open_logs(std::vector<Arrival>& arrivals) {
     const Result<StoredLog> stored = (*log)->load();
     if (!stored) return fail(stored);
     if (node.stored.applied > stored->last_index) continue;
-    node.stored.membership =
-        stored->memberships.empty() ? stored->membership : stored->memberships.back().second;
+    node.stored.membership = stored->latest_membership();
     node.log = std::move(*log);
   }
   std::erase_if(arrivals, [](const Arrival& node) { return node.log == nullptr; });
