@@ -28,10 +28,7 @@ Result<void> LogReplay::write(const Entry& entry) {
   if (!record) return fail(record);
   if (record->part == 0) held_.emplace(engine_, *record);
   const bool is_last = record->is_last;
-  if (!held_ || !held_->continues_with(*record)) {
-    if (!is_last) return {};
-    return fail(ErrorCode::corrupt, "The first parts of its batch are missing.");
-  }
+  if (!held_ || !held_->continues_with(*record)) return skip_stray_part(*record);
   if (auto added = held_->add(std::move(*record)); !added || !is_last) return added;
   auto committed = held_->commit(entry.position());
   held_.reset();

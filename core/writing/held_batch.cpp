@@ -7,11 +7,20 @@
 
 namespace quorate {
 
+void BatchParts::take(BatchRecord& record) {
+  ++parts;
+  std::ranges::move(record.transactions, std::back_inserter(transactions));
+}
+
+Result<void> skip_stray_part(const BatchRecord& record) {
+  if (!record.is_last) return {};
+  return fail(ErrorCode::corrupt, "The first parts of its batch are missing.");
+}
+
 Result<void> HeldBatch::add(BatchRecord record) {
   if (record.has_rows) return fail(needs_rows());
-  ++parts;
+  take(record);
   clock_us_ = record.clock_us;
-  std::ranges::move(record.transactions, std::back_inserter(transactions));
   return engine_.apply(record.changes);
 }
 

@@ -11,34 +11,45 @@
 
 namespace quorate {
 
-// The parts of one batch that the copy holds. Releases them when it goes out of scope.
-class HeldBatch {
- public:
-  HeldBatch(EngineReplica& engine, const BatchRecord& first)
-      : id(first.id), mode(first.mode), engine_(engine) {}
-  HeldBatch(const HeldBatch&) = delete;
-  HeldBatch& operator=(const HeldBatch&) = delete;
-  ~HeldBatch() { engine_.release(); }
+// The parts of one batch that have come so far.
+struct BatchParts {
+  explicit BatchParts(const BatchRecord& first) : id(first.id), mode(first.mode) {}
 
-  // Whether the record is the part that add() takes next.
+  // Whether the record is the next part.
   bool continues_with(const BatchRecord& record) const {
     return record.id == id && record.part == parts;
   }
-  // Errors: those of EngineReplica::apply(). After one, this object can only be destroyed.
-  Result<void> add(BatchRecord record);
-  // Commits the parts, and the outcomes of transactions that have a key.
-  Result<void> commit(Position position);
+  // Counts the next part, and moves its transactions here.
+  void take(BatchRecord& record);
 
   const BatchId id;
   const ConsistencyMode mode;
   // Number of parts in it.
   std::uint32_t parts = 0;
+  // Transactions whose outcomes every node must know.
+  std::vector<KnownTransaction> transactions;
+};
+
+// For a replay that meets a part without those before it. Error: corrupt, if it is the last one.
+Result<void> skip_stray_part(const BatchRecord& record);
+
+// The parts of one batch that the copy holds. Releases them when it goes out of scope.
+class HeldBatch : public BatchParts {
+ public:
+  HeldBatch(EngineReplica& engine, const BatchRecord& first) : BatchParts(first), engine_(engine) {}
+  HeldBatch(const HeldBatch&) = delete;
+  HeldBatch& operator=(const HeldBatch&) = delete;
+  ~HeldBatch() { engine_.release(); }
+
+  // Errors: those of EngineReplica::apply(). After one, this object can only be destroyed.
+  Result<void> add(BatchRecord record);
+  // Commits the parts, and the outcomes of transactions that have a key.
+  Result<void> commit(Position position);
+
   // When the last part was added.
   std::int64_t since_us = 0;
   // At least one part is in the log, so the log also tells when to discard the batch.
   bool is_in_log = false;
-  // Transactions whose outcomes every node must know.
-  std::vector<KnownTransaction> transactions;
 
  private:
   EngineReplica& engine_;

@@ -3,7 +3,6 @@
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
-#include <iterator>
 #include <utility>
 
 #include "base/files/file.hpp"
@@ -12,7 +11,6 @@
 #include "core/storage/snapshot_files.hpp"
 #include "core/storage/unused_path.hpp"
 #include "core/wire/outcome_codec.hpp"
-#include "core/writing/held_batch.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/import/database_copy.hpp"
 #include "engines/sqlite/import/foreign_database.hpp"
@@ -77,14 +75,10 @@ Result<void> RowReplay::add_part(const Entry& entry) {
   if (!part->has_rows) return fail(ErrorCode::corrupt, "The entry has pages, and the copy rows.");
   if (part->part == 0) {
     copy_->release();
-    batch_ = OpenBatch{.id = part->id};
+    batch_.emplace(*part);
   }
-  if (!batch_ || batch_->id != part->id || batch_->parts != part->part) {
-    if (!part->is_last) return {};
-    return fail(ErrorCode::corrupt, "The first parts of its batch are missing.");
-  }
-  ++batch_->parts;
-  std::ranges::move(part->transactions, std::back_inserter(batch_->transactions));
+  if (!batch_ || !batch_->continues_with(*part)) return skip_stray_part(*part);
+  batch_->take(*part);
   batch_->cut += part->changes;
   if (part->is_cut) return {};
   if (auto applied = copy_->apply(std::exchange(batch_->cut, {})); !applied || !part->is_last)

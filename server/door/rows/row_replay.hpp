@@ -10,7 +10,7 @@
 
 #include "core/consensus/types.hpp"
 #include "core/storage/snapshot_store.hpp"
-#include "core/wire/batch_codec.hpp"
+#include "core/writing/held_batch.hpp"
 
 namespace quorate {
 class RowCopy;
@@ -49,12 +49,10 @@ class RowReplay {
 
  private:
   // The parts of a batch that have been applied.
-  struct OpenBatch {
-    BatchId id;
-    std::uint32_t parts = 0;
-    std::vector<KnownTransaction> transactions = {};
+  struct OpenBatch : BatchParts {
+    explicit OpenBatch(const BatchRecord& first) : BatchParts(first) {}
     // The beginning of changes that continue in the next part.
-    std::string cut = {};
+    std::string cut;
   };
 
   RowReplay(std::filesystem::path database, std::filesystem::path log, ClusterMeta own);
