@@ -40,7 +40,7 @@ fs::path recovered_log(const NodeConfig& node) {
   return node.log + ".recovered";
 }
 
-Result<void> rename_durably(const fs::path& from, const fs::path& to) {
+Result<void> move_to_free_path(const fs::path& from, const fs::path& to) {
   if (fs::exists(to))
     return fail(ErrorCode::io_error, to.string() + " exists already. Move it away.");
   std::error_code error;
@@ -79,7 +79,7 @@ Result<void> set_aside(const fs::path& directory, const std::vector<fs::path>& f
     if (const std::error_code error = create_durable_directories(directory))
       return fail(ErrorCode::io_error,
                   "cannot create " + directory.string() + ": " + error.message());
-    if (auto moved = rename_durably(file, directory / file.filename()); !moved) return moved;
+    if (auto moved = move_to_free_path(file, directory / file.filename()); !moved) return moved;
   }
   return {};
 }
@@ -179,7 +179,7 @@ Result<void> begin_recovery(const LocalCopy& kept, const std::string& cluster_id
     return (*log)->install(kept.meta.applied, membership);
   };
   const Result<void> written = write_log();
-  if (written) return rename_durably(directory, recovered_log(kept.node));
+  if (written) return move_to_free_path(directory, recovered_log(kept.node));
   // It may have filled the disk.
   fs::remove_all(directory, ignored);
   return written;
@@ -223,7 +223,8 @@ Result<Recovered> finish_recovery(const LocalCopy& kept, const std::vector<Local
   remove_quarantine_marker(kept.node);
   if (auto moved = move_away(kept.node, {kept.node.log}); !moved) return fail(moved);
   log->reset();
-  if (auto done = rename_durably(recovered_log(kept.node), kept.node.log); !done) return fail(done);
+  if (auto done = move_to_free_path(recovered_log(kept.node), kept.node.log); !done)
+    return fail(done);
   return recovered;
 }
 
