@@ -3,10 +3,6 @@
 #include <SQLiteCpp/Database.h>
 #include <sqlite3.h>
 
-#include <set>
-
-#include "engines/sqlite/base/pragmas.hpp"
-
 namespace quorate {
 namespace {
 
@@ -49,25 +45,6 @@ std::optional<ClusterMeta> load_meta(SQLite::Database& database) {
   meta.elapsed_us = row.getColumn(9).getInt64();
   meta.accounts = row.getColumn(10).getString();
   return meta;
-}
-
-void add_missing_columns(SQLite::Database& database) {
-  if (!database.tableExists("_cluster_meta")) return;
-  std::set<std::string> names;
-  SQLite::Statement columns = pragma(database, "table_xinfo", "_cluster_meta");
-  while (columns.executeStep()) names.insert(columns.getColumn("name").getString());
-  columns.reset();
-  // Without this column, keys expire by clock_us.
-  if (!names.contains("elapsed_us")) {
-    database.exec(
-        "BEGIN IMMEDIATE; "
-        "ALTER TABLE _cluster_meta ADD COLUMN elapsed_us INTEGER NOT NULL DEFAULT 0; "
-        "UPDATE _cluster_meta SET elapsed_us = clock_us; COMMIT");
-  }
-  if (!names.contains("log_base"))
-    database.exec("ALTER TABLE _cluster_meta ADD COLUMN log_base INTEGER NOT NULL DEFAULT 0");
-  if (!names.contains("accounts"))
-    database.exec("ALTER TABLE _cluster_meta ADD COLUMN accounts BLOB NOT NULL DEFAULT x''");
 }
 
 std::uint64_t load_log_base(SQLite::Database& database) {

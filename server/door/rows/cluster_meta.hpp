@@ -19,10 +19,6 @@ std::optional<ClusterMeta> load_meta(SQLite::Database& database);
 // when that log was last restarted; 0 if unknown. Throws SQLite::Exception.
 std::uint64_t load_log_base(SQLite::Database& database);
 
-// Upgrades a table that an earlier version has created. Precondition: no transaction is open.
-// Throws SQLite::Exception.
-void add_missing_columns(SQLite::Database& database);
-
 // Creates or replaces the meta, in the open transaction or, if there is none, in its own. Throws
 // SQLite::Exception.
 void store_meta(SQLite::Database& database, const ClusterMeta& meta);

@@ -13,7 +13,6 @@ namespace quorate {
 namespace {
 
 ClusterMeta load_existing_meta(SQLite::Database& database) {
-  add_missing_columns(database);
   std::optional<ClusterMeta> meta = load_meta(database);
   if (!meta) throw_damage("it belongs to no cluster");
   return std::move(*meta);
