@@ -4,7 +4,6 @@
 #include <sqlite3.h>
 
 #include <algorithm>
-#include <initializer_list>
 
 #include "base/util/ascii.hpp"
 #include "base/util/quoting.hpp"
@@ -12,6 +11,7 @@
 #include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/schema/indexes.hpp"
 #include "engines/sqlite/schema/table_list.hpp"
+#include "engines/sqlite/values/affinity.hpp"
 #include "server/door/rows/row_hash.hpp"
 
 namespace quorate {
@@ -20,51 +20,18 @@ namespace {
 // Maximum number of columns in a statement, including the rowid.
 constexpr std::size_t kMaxColumns = 2'000;
 
-// The key of an index. `places` has the index in TableShape::columns for each column that rows
-// carry, and nullopt for anything else.
-struct IndexKey {
-  std::vector<std::optional<std::size_t>> places;
-  std::vector<std::string> collations;
-};
-
-IndexKey key_of_index(SQLite::Database& database, const TableShape& shape,
-                      const std::string& index) {
-  IndexKey key;
+// Takes the key of a WITHOUT ROWID table from its index.
+void describe_key(SQLite::Database& database, TableShape& shape, const std::string& index) {
   SQLite::Statement info = pragma(database, "index_xinfo", index);
   while (info.executeStep()) {
     // Stored in the index, but not part of its key.
     if (info.getColumn(5).getInt() == 0) continue;
-    const int declared = info.getColumn(1).getInt();
-    const auto found = std::ranges::find(shape.columns, declared, &ColumnShape::declared);
-    const bool is_carried = found != shape.columns.end();
-    key.places.push_back(is_carried ? std::optional<std::size_t>(found - shape.columns.begin())
-                                    : std::nullopt);
-    key.collations.push_back(info.getColumn(4).getString());
+    // It is always found, because keys are never generated.
+    const auto column =
+        std::ranges::find(shape.columns, info.getColumn(1).getInt(), &ColumnShape::declared);
+    shape.key.push_back(static_cast<std::size_t>(column - shape.columns.begin()));
+    shape.collations.push_back(info.getColumn(4).getString());
   }
-  return key;
-}
-
-// Follows the rules in SQLite's documentation ("Determination Of Column Affinity").
-bool has_real_affinity(std::string type) {
-  type = to_upper(type);
-  const auto has_any = [&type](std::initializer_list<const char*> parts) {
-    return std::ranges::any_of(parts, [&](const char* part) { return type.contains(part); });
-  };
-  return has_any({"REAL", "FLOA", "DOUB"}) && !has_any({"INT", "CHAR", "CLOB", "TEXT", "BLOB"});
-}
-
-// Whether the index has an expression or a VIRTUAL column.
-bool is_computed(SQLite::Database& database, const std::string& table, const std::string& index) {
-  std::vector<int> columns;
-  for (SQLite::Statement parts = pragma(database, "index_info", index); parts.executeStep();)
-    columns.push_back(parts.getColumn("cid").getInt());
-  if (std::ranges::any_of(columns, [](int column) { return column < 0; })) return true;
-  for (SQLite::Statement info = pragma(database, "table_xinfo", table); info.executeStep();) {
-    if (info.getColumn("hidden").getInt() == kVirtualColumn &&
-        std::ranges::count(columns, info.getColumn("cid").getInt()) != 0)
-      return true;
-  }
-  return false;
 }
 
 }  // namespace
@@ -105,16 +72,11 @@ std::unique_ptr<TableShape> TableShapes::describe(const std::string& table) {
   const std::optional<ListedTable> listed = find_table(database_.getHandle(), table);
   if (!listed || (listed->type != "table" && listed->type != "shadow")) return nullptr;
   shape->name = listed->name;
-  const bool has_row_id = !listed->without_rowid;
   const std::vector<int> key = describe_columns(*shape, listed->is_strict);
   const std::vector<ListedIndex> indexes = indexes_of(database_, table);
   const auto key_index = std::ranges::find(indexes, true, &ListedIndex::is_key);
-  if (!has_row_id) {
-    const IndexKey index = key_of_index(database_, *shape, key_index->name);
-    for (const auto& place : index.places)
-      // Always has a value, because keys are never generated.
-      shape->key.push_back(place.value_or(0));
-    shape->collations = index.collations;
+  if (listed->without_rowid) {
+    describe_key(database_, *shape, key_index->name);
     shape->row_id.clear();
   } else if (key.size() == 1 && key_index == indexes.end()) {
     // An INTEGER PRIMARY KEY is the rowid itself, and the only kind of key without an index.
@@ -123,27 +85,9 @@ std::unique_ptr<TableShape> TableShapes::describe(const std::string& table) {
     const int alias_place = alias->declared;
     shape->columns.erase(alias);
     for (ColumnShape& column : shape->columns) column.is_reported = column.stored != alias_place;
-    std::erase_if(shape->checked,
-                  [&](const CheckedColumn& each) { return each.stored == alias_place; });
-    SQLite::Statement is_autoincrement(
-        database_,
-        "SELECT sql LIKE '%AUTOINCREMENT%' FROM main.sqlite_schema WHERE type "
-        "= 'table' AND name = ?");
-    is_autoincrement.bind(1, shape->name);
-    shape->is_autoincrement =
-        is_autoincrement.executeStep() && is_autoincrement.getColumn(0).getInt() != 0;
   } else if (shape->row_id.empty() || shape->columns.size() >= kMaxColumns) {
     return nullptr;
   }
-  for (const ListedIndex& index : indexes) {
-    shape->has_computed_index |= index.is_partial || is_computed(database_, table, index.name);
-    if (!index.is_unique || (index.is_key && !has_row_id)) continue;
-    for (const auto& place : key_of_index(database_, *shape, index.name).places) {
-      shape->unique |=
-          place && !index.is_partial ? TableShape::bit(*place) : TableShape::kAllColumns;
-    }
-  }
-  shape->has_foreign_index = shape->has_computed_index && !can_reindex(database_, shape->name);
   return shape;
 }
 
@@ -162,36 +106,18 @@ std::vector<int> TableShapes::describe_columns(TableShape& shape, bool is_strict
     std::erase_if(row_ids,
                   [&](const std::string& row_id) { return equal_ignoring_case(row_id, name); });
     if (kind == kOrdinaryColumn) {
-      ColumnShape column{.name = name,
-                         .declared = declared,
-                         .stored = stored,
-                         .is_real = has_real_affinity(info.getColumn(2).getString()),
-                         .is_required = info.getColumn(3).getInt() != 0};
+      ColumnShape column{
+          .name = name,
+          .declared = declared,
+          .stored = stored,
+          .is_real = affinity_of(info.getColumn(2).getString(), is_strict) == Affinity::real};
       if (!info.getColumn(4).isNull()) {
         column.default_bytes = value_of_default(info.getColumn(2).getString(),
                                                 info.getColumn(4).getString(), is_strict);
-        column.has_unfit_default = is_unfit_default(column.default_bytes);
       }
       shape.columns.push_back(std::move(column));
     }
-    const bool is_real = has_real_affinity(info.getColumn(2).getString());
-    shape.has_generated_columns |= kind != kOrdinaryColumn;
-    shape.has_real |= is_real;
-    shape.has_generated_real |= is_real && kind != kOrdinaryColumn;
-    shape.has_stored_number |= kind == kStoredColumn && !is_real &&
-                               !equal_ignoring_case(info.getColumn(2).getString(), "TEXT");
-    if (kind == kVirtualColumn) {
-      shape.has_virtual_columns = true;
-      continue;
-    }
-    if (is_strict &&
-        (kind != kOrdinaryColumn || equal_ignoring_case(info.getColumn(2).getString(), "BLOB"))) {
-      shape.checked.push_back({.name = name,
-                               .type = info.getColumn(2).getString(),
-                               .declared = declared,
-                               .stored = stored});
-    }
-    ++stored;
+    if (kind != kVirtualColumn) ++stored;
   }
   if (!row_ids.empty()) shape.row_id = row_ids.front();
   return key;
@@ -219,21 +145,6 @@ std::string TableShapes::value_of_default(const std::string& type, const std::st
     }
   }
   return {};
-}
-
-// Must follow value_of_default(). An older row shows TEXT DEFAULT true as the integer 1, for
-// example, until it is written again. An index may even get another value than a query: for a REAL
-// column, an integer that has not been rounded yet.
-bool TableShapes::is_unfit_default(const std::string& bytes) {
-  if (bytes.empty()) return false;
-  if (const int code = scratch_->tryExec("CREATE INDEX i ON d (c); UPDATE d SET x = 2");
-      code != SQLITE_OK)
-    return code == SQLITE_CONSTRAINT;
-  if (scratch_->execAndGet("PRAGMA integrity_check").getString() != "ok") return true;
-  std::string written;
-  RawStatement stored(scratch_->getHandle(), "SELECT c FROM d");
-  if (stored.step()) put_canonical(written, stored.column(0));
-  return written != bytes;
 }
 
 }  // namespace quorate

@@ -1,12 +1,11 @@
-// Describes how to address, read and write single rows of a table when changes are captured and
-// applied: which columns a row carries, which name of the rowid is not hidden by a column, and
-// which collations the key uses.
+// Describes how to address, read and write single rows of a table when changes are applied: which
+// columns a row carries, which name of the rowid is not hidden by a column, and which collations
+// the key uses.
 #pragma once
 
 #include <SQLiteCpp/Database.h>
 
 #include <cstdint>
-#include <limits>
 #include <map>
 #include <memory>
 #include <optional>
@@ -17,8 +16,6 @@
 #include "base/util/error.hpp"
 
 namespace quorate {
-
-inline constexpr std::int64_t kLastRowId = std::numeric_limits<std::int64_t>::max();
 
 // A column whose value a row carries: neither generated nor the rowid itself.
 struct ColumnShape {
@@ -32,24 +29,9 @@ struct ColumnShape {
   bool is_reported = true;
   // Whether its type has REAL affinity.
   bool is_real = false;
-  // NOT NULL.
-  bool is_required = false;
   // The default as written by put_canonical(); empty if there is none. A row from before the column
   // was added may lack the value. SQLite then sometimes reports NULL and sometimes the default.
   std::string default_bytes;
-  // Writing such a row changes the value, or fails.
-  bool has_unfit_default = false;
-};
-
-// A column of a STRICT table whose type SQLite does not always check: a STORED generated one, or a
-// BLOB, into which INSERT ... SELECT * copies from a column of type ANY. If the type is wrong, the
-// next statement that writes the row fails.
-struct CheckedColumn {
-  std::string name;
-  std::string type;
-  // As in ColumnShape.
-  int declared = 0;
-  int stored = 0;
 };
 
 struct TableShape {
@@ -68,24 +50,6 @@ struct TableShape {
   std::vector<std::size_t> key;
   // The collations of these columns.
   std::vector<std::string> collations;
-  std::vector<CheckedColumn> checked;
-  bool has_virtual_columns = false;
-  // Either VIRTUAL or STORED.
-  bool has_generated_columns = false;
-  // See ChangeCapture::may_miscompute().
-  bool has_real = false;
-  bool has_generated_real = false;
-  // A STORED column that is neither REAL nor TEXT.
-  bool has_stored_number = false;
-  // An index with a WHERE clause, an expression or a VIRTUAL column.
-  bool has_computed_index = false;
-  // Such an index needs a function or collation that only another program has.
-  bool has_foreign_index = false;
-  // Whether the table uses AUTOINCREMENT.
-  bool is_autoincrement = false;
-  // Columns that are part of a unique constraint, including through an expression. When rows change
-  // these, one may have to make room for another.
-  std::uint64_t unique = 0;
 
   std::size_t key_values() const { return row_id.empty() ? key.size() : 1; }
 
@@ -114,7 +78,6 @@ class TableShapes {
   std::vector<int> describe_columns(TableShape& shape, bool is_strict);
   std::string value_of_default(const std::string& type, const std::string& expression,
                                bool is_strict);
-  bool is_unfit_default(const std::string& bytes);
 
   SQLite::Database& database_;
   std::map<std::string, std::unique_ptr<TableShape>, std::less<>> shapes_;
