@@ -22,11 +22,6 @@ void bind_key(RawStatement& statement, const Change& change) {
     statement.bind(static_cast<int>(i) + 1, change.key[i]);
 }
 
-void run(RawStatement& statement) {
-  statement.step();
-  statement.reset();
-}
-
 }  // namespace
 
 ChangeApplier::ChangeApplier(SQLite::Database& database) : database_(database), shapes_(database) {
@@ -161,7 +156,7 @@ void ChangeApplier::replace(Table& table, const Change& change) {
     table.replace.emplace(database_.getHandle(), insert_sql(*table.shape, "REPLACE"));
   bind_row(*table.shape, *table.replace, change);
   if (has_own) bind_unchanged(table, change);
-  run(*table.replace);
+  table.replace->run();
 }
 
 // The row differs from the leader's. Columns that the change does not touch keep their local
@@ -197,7 +192,7 @@ void ChangeApplier::update(Table& table, const Change& change) {
   bind_key(statement->second, change);
   for (std::size_t i = 0; i < change.row.size(); ++i)
     statement->second.bind(static_cast<int>(change.key.size() + i) + 1, change.row[i]);
-  run(statement->second);
+  statement->second.run();
 }
 
 void ChangeApplier::remove(Table& table, const Change& change) {
@@ -207,7 +202,7 @@ void ChangeApplier::remove(Table& table, const Change& change) {
                                                     " WHERE " + shape.where_key());
   }
   bind_key(*table.remove, change);
-  run(*table.remove);
+  table.remove->run();
 }
 
 void ChangeApplier::clear(const Table& table, const Change& change) {
@@ -215,7 +210,7 @@ void ChangeApplier::clear(const Table& table, const Change& change) {
   RawStatement statement(database_.getHandle(), "DELETE FROM main." + quoted_name(shape.name) +
                                                     " WHERE " + where_near(shape, change.key));
   bind_near(statement, shape, change.key);
-  run(statement);
+  statement.run();
 }
 
 // Also sets row_hash_.
@@ -256,7 +251,7 @@ void ChangeApplier::put_sequence(const Change& change) {
   const auto run_with = [&](RawStatement& statement, const ValueView* value) {
     statement.bind(1, change.key[0]);
     if (value != nullptr) statement.bind(2, *value);
-    run(statement);
+    statement.run();
     return sqlite3_changes(handle);
   };
   if (change.row.size() == 1 && run_with(*set_sequence_, change.row.data()) == 1) return;

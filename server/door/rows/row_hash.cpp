@@ -4,6 +4,8 @@
 
 #include <cmath>
 
+#include "engines/sqlite/base/raw_statement.hpp"
+
 namespace quorate {
 void put_canonical(std::string& bytes, const ValueView& value) {
   const auto put_real = [&bytes](double real) {
@@ -14,11 +16,7 @@ void put_canonical(std::string& bytes, const ValueView& value) {
   if (const auto* integer = std::get_if<std::int64_t>(&value))
     return put_real(static_cast<double>(*integer));
   if (const auto* real = std::get_if<double>(&value)) return put_real(*real);
-  if (const auto* text = std::get_if<std::string_view>(&value))
-    return value_bytes::put_text(bytes, *text);
-  if (const auto* blob = std::get_if<BlobView>(&value))
-    return value_bytes::put_blob(bytes, blob->bytes);
-  value_bytes::put_null(bytes);
+  put_view(bytes, value);
 }
 
 void RowHash::add(const ColumnShape& column, const ValueView& value) {

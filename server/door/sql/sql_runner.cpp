@@ -4,11 +4,10 @@
 
 #include <algorithm>
 #include <cstring>
-#include <memory>
 #include <string>
-#include <type_traits>
 
 #include "engines/common/parameter_binding.hpp"
+#include "engines/sqlite/base/raw_statement.hpp"
 #include "engines/sqlite/base/sqlite_error.hpp"
 #include "engines/sqlite/base/statement_text.hpp"
 #include "engines/sqlite/connection/sqlite_setup.hpp"
@@ -87,42 +86,6 @@ int skip_own_statistics(void*, int action, const char* table, const char*, const
   return skips ? SQLITE_IGNORE : SQLITE_OK;
 }
 
-// Binds a Value or a ValueView, which must outlive the statement's run.
-int bind_value(sqlite3_stmt* statement, std::size_t index, const auto& value) {
-  const int position = static_cast<int>(index) + 1;
-  return std::visit(
-      [&]<typename Held>(const Held& held) {
-        if constexpr (std::is_same_v<Held, Null>) {
-          return sqlite3_bind_null(statement, position);
-        } else if constexpr (std::is_same_v<Held, std::int64_t>) {
-          return sqlite3_bind_int64(statement, position, held);
-        } else if constexpr (std::is_same_v<Held, double>) {
-          return sqlite3_bind_double(statement, position, held);
-        } else if constexpr (std::is_convertible_v<Held, std::string_view>) {
-          return sqlite3_bind_text64(statement, position, held.data(), held.size(), SQLITE_STATIC,
-                                     SQLITE_UTF8);
-        } else {
-          return sqlite3_bind_blob64(statement, position, held.bytes.data(), held.bytes.size(),
-                                     SQLITE_STATIC);
-        }
-      },
-      value);
-}
-
-Value column_value(sqlite3_stmt* statement, int column) {
-  const auto bytes = [&](const void* first) {
-    const auto size = static_cast<std::size_t>(sqlite3_column_bytes(statement, column));
-    return size == 0 ? std::string() : std::string(static_cast<const char*>(first), size);
-  };
-  switch (sqlite3_column_type(statement, column)) {
-    case SQLITE_INTEGER: return std::int64_t{sqlite3_column_int64(statement, column)};
-    case SQLITE_FLOAT: return sqlite3_column_double(statement, column);
-    case SQLITE_TEXT: return bytes(sqlite3_column_text(statement, column));
-    case SQLITE_BLOB: return Blob{bytes(sqlite3_column_blob(statement, column))};
-    default: return Null{};
-  }
-}
-
 Placeholders placeholders_of(sqlite3_stmt* statement) {
   Placeholders placeholders;
   for (int i = 1; i <= sqlite3_bind_parameter_count(statement); ++i) {
@@ -141,7 +104,7 @@ Result<void> run_bound(sqlite3_stmt* compiled, const Statement& statement, State
   for (; code == SQLITE_ROW; code = sqlite3_step(compiled), ++rows) {
     Row& row = result.rows.emplace_back();
     for (int i = 0; i < sqlite3_column_count(compiled); ++i)
-      row.push_back(column_value(compiled, i));
+      row.push_back(to_value(view_of(sqlite3_column_value(compiled, i))));
   }
   if (code != SQLITE_DONE) return fail(last_error(database));
   sqlite3_reset(compiled);
@@ -209,22 +172,21 @@ Result<StatementResult> SqlRunner::run_statement(const Statement& statement) {
     if (sqlite3_prepare_v2(database, rest, -1, &compiled, &rest) != SQLITE_OK)
       return fail(last_error(database));
   }
-  const std::unique_ptr<sqlite3_stmt, decltype(&sqlite3_finalize)> owner(compiled,
-                                                                         sqlite3_finalize);
+  const OwnedStatement owner(compiled);
   const StatementKind kind = kind_of(statement.sql);
   StatementResult result;
   if (statement.rows.empty()) {
     const auto values = match_parameters(placeholders_of(compiled), statement.parameters);
     if (!values) return fail(values);
     for (std::size_t i = 0; i < values->size(); ++i)
-      database_.check(bind_value(compiled, i, *(*values)[i]));
+      database_.check(bind_value(compiled, static_cast<int>(i) + 1, *(*values)[i]));
     if (auto done = run_bound(compiled, statement, kind, result); !done) return fail(done);
   } else {
     const auto places = match_rows(placeholders_of(compiled), statement.rows);
     if (!places) return fail(places);
     for (ParameterRowsReader reader(statement.rows); reader.next();) {
       for (std::size_t i = 0; i < places->size(); ++i)
-        database_.check(bind_value(compiled, i, reader.row()[(*places)[i]]));
+        database_.check(bind_value(compiled, static_cast<int>(i) + 1, reader.row()[(*places)[i]]));
       if (auto done = run_bound(compiled, statement, kind, result); !done) return fail(done);
     }
   }
