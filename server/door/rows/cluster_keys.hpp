@@ -13,7 +13,7 @@ namespace quorate {
 // Writes belong to the open transaction. Throws SQLite::Exception.
 class ClusterKeys {
  public:
-  // Creates the table if it does not exist. Precondition: no transaction is open.
+  // Creates the table if it does not exist.
   explicit ClusterKeys(SQLite::Database& database);
 
   // `now_us` is ClusterMeta::elapsed_us.

@@ -53,9 +53,13 @@ std::uint64_t load_log_base(SQLite::Database& database) {
   return row.executeStep() ? static_cast<std::uint64_t>(row.getColumn(0).getInt64()) : 0;
 }
 
+void create_meta_table(SQLite::Database& database) {
+  database.exec(kCreate);
+}
+
 void store_meta(SQLite::Database& database, const ClusterMeta& meta) {
   database.exec("SAVEPOINT store_meta");
-  database.exec(kCreate);
+  create_meta_table(database);
   SQLite::Statement insert(
       database,
       "INSERT OR REPLACE INTO _cluster_meta (id, cluster_id, node_id, role, mode, applied_index, "

@@ -19,6 +19,9 @@ std::optional<ClusterMeta> load_meta(SQLite::Database& database);
 // when that log was last restarted; 0 if unknown. Throws SQLite::Exception.
 std::uint64_t load_log_base(SQLite::Database& database);
 
+// Creates the table without its row, unless it exists. Throws SQLite::Exception.
+void create_meta_table(SQLite::Database& database);
+
 // Creates or replaces the meta, in the open transaction or, if there is none, in its own. Throws
 // SQLite::Exception.
 void store_meta(SQLite::Database& database, const ClusterMeta& meta);

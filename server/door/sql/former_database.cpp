@@ -109,9 +109,12 @@ class Replay {
                                                             .result = std::move(*result)});
     }
     // All keys of a batch expire by the clock of its last transaction.
-    for (auto& [key, receipt] : outcomes)
-      keep_outcome(database(), *key, meta_.clock_us, std::move(receipt));
-    if (!outcomes.empty()) remove_expired_keys(database(), meta_.clock_us, outcomes.size());
+    if (!outcomes.empty()) {
+      ClusterKeys keys(database());
+      for (auto& [key, receipt] : outcomes)
+        keys.keep(former_outcome(*key, std::move(receipt)), meta_.clock_us);
+      keys.remove_expired(meta_.clock_us, outcomes.size());
+    }
     meta_.digest = to_string(batch.digest);
     return {};
   }

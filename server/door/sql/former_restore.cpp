@@ -85,14 +85,13 @@ bool adopt(const fs::path& file, const RestoreStep& end, const MetaRow& meta) {
         "s.tbl_name NOT IN ('_cluster_meta', '_cluster_keys'))";
     if (database.execAndGet(kReservedNames).getInt() > 0) return false;
     store_row(database, meta);
-    keep_outcome(database,
-                 {.key = "_restore " + to_string(end.token),
-                  .request = end.digest,
-                  .keep_us = kKeepOutcomeUs},
-                 meta.clock_us,
-                 {.index = meta.applied.index,
-                  .term = meta.applied.term,
-                  .mode = parse_mode(meta.mode).value_or(ConsistencyMode::quorum)});
+    const IdempotencyKey key{.key = "_restore " + to_string(end.token),
+                             .request = end.digest,
+                             .keep_us = kKeepOutcomeUs};
+    const WriteReceipt receipt{.index = meta.applied.index,
+                               .term = meta.applied.term,
+                               .mode = parse_mode(meta.mode).value_or(ConsistencyMode::quorum)};
+    ClusterKeys(database).keep(former_outcome(key, receipt), meta.clock_us);
     database.exec("PRAGMA wal_checkpoint(TRUNCATE)");
     return true;
   } catch (const SQLite::Exception& error) {

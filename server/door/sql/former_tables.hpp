@@ -10,6 +10,7 @@
 
 #include "core/cluster/position.hpp"
 #include "core/wire/outcome_codec.hpp"
+#include "server/door/rows/cluster_keys.hpp"
 
 namespace quorate::door {
 
@@ -28,16 +29,14 @@ struct MetaRow {
 // Returns whether `_cluster_meta` has the columns of 0.1; nullopt if there is no such table.
 std::optional<bool> has_former_tables(SQLite::Database& database);
 
-// Replaces the tables by empty ones.
+// Drops both tables, and creates an empty `_cluster_meta`.
 void create_tables(SQLite::Database& database);
 
 MetaRow load_row(SQLite::Database& database);
 void store_row(SQLite::Database& database, const MetaRow& row);
 
-void keep_outcome(SQLite::Database& database, const IdempotencyKey& key, std::int64_t now_us,
-                  WriteReceipt receipt);
-// Removes as many expired keys as 0.1 does after it has added so many.
-void remove_expired_keys(SQLite::Database& database, std::int64_t now_us, std::size_t added);
+// Returns the outcome for ClusterKeys, which 0.1 gives ClusterMeta::clock_us as the time.
+KeyedOutcome former_outcome(const IdempotencyKey& key, WriteReceipt receipt);
 
 // Replaces `_cluster_meta` by the table of 0.2. `_cluster_keys` is the same in both.
 void convert_tables(SQLite::Database& database);
