@@ -7,11 +7,6 @@
 namespace quorate {
 namespace {
 
-void put_bytes(std::string& out, std::string_view bytes) {
-  value_bytes::put_number(out, bytes.size());
-  out += bytes;
-}
-
 bool take_former(std::string_view& rest, std::uint64_t& former) {
   if (rest.size() < sizeof(former)) return false;
   std::memcpy(&former, rest.data(), sizeof(former));
@@ -20,40 +15,6 @@ bool take_former(std::string_view& rest, std::uint64_t& former) {
 }
 
 }  // namespace
-
-void ChangesWriter::definition(std::string_view sql) {
-  begin(ChangeKind::definition);
-  put_bytes(bytes_, sql);
-}
-
-void ChangesWriter::table(std::string_view name, std::size_t key_values, std::size_t row_values) {
-  begin(ChangeKind::table);
-  put_bytes(bytes_, name);
-  value_bytes::put_number(bytes_, key_values);
-  value_bytes::put_number(bytes_, row_values);
-}
-
-void ChangesWriter::sequence(std::string_view name, std::size_t values, std::string_view bytes) {
-  begin(ChangeKind::sequence);
-  bytes_ += name;
-  value_bytes::put_number(bytes_, values);
-  bytes_ += bytes;
-}
-
-void ChangesWriter::replace(std::uint64_t former, std::uint64_t changed) {
-  begin(ChangeKind::replace, former);
-  value_bytes::put_number(bytes_, changed);
-}
-
-void ChangesWriter::update(std::uint64_t former, std::size_t values) {
-  begin(ChangeKind::update, former);
-  value_bytes::put_number(bytes_, values);
-}
-
-void ChangesWriter::begin(ChangeKind kind, std::uint64_t former) {
-  begin(kind);
-  bytes_.append(reinterpret_cast<const char*>(&former), sizeof(former));
-}
 
 bool ChangesReader::next() {
   if (rest_.empty() || failed_) return false;

@@ -1,4 +1,4 @@
-// Encodes what transactions have changed as the bytes that log entries carry: schema changes as
+// Decodes what transactions have changed from the log entries of release 0.2: schema changes as
 // SQL, rows by their keys. Nodes with equal content that apply the same changes stay equal, without
 // planning queries or evaluating expressions.
 //
@@ -18,7 +18,6 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
-#include <utility>
 #include <vector>
 
 #include "base/data/value_bytes.hpp"
@@ -45,34 +44,6 @@ enum class ChangeKind : char {
   clear,
   // Former: a hash of the schema before the first definition.
   schema,
-};
-
-// Appends records to a string of bytes.
-class ChangesWriter {
- public:
-  void definition(std::string_view sql);
-  void table(std::string_view name, std::size_t key_values, std::size_t row_values);
-  // `name` is one value and `bytes` holds `values` of them, both encoded by value_bytes.
-  void sequence(std::string_view name, std::size_t values, std::string_view bytes);
-  void clear() { begin(ChangeKind::clear); }
-  void schema(std::uint64_t former) { begin(ChangeKind::schema, former); }
-
-  // Begins a row record. Append its values with value_bytes::put...(bytes(), ...).
-  void insert() { begin(ChangeKind::insert); }
-  void replace(std::uint64_t former, std::uint64_t changed);
-  // Append the key, and then `values` pairs of a position (put_number) and a value.
-  void update(std::uint64_t former, std::size_t values);
-  void remove(std::uint64_t former) { begin(ChangeKind::remove, former); }
-
-  std::string& bytes() { return bytes_; }
-  const std::string& bytes() const { return bytes_; }
-  std::string take() { return std::exchange(bytes_, {}); }
-
- private:
-  void begin(ChangeKind kind) { bytes_ += static_cast<char>(kind); }
-  void begin(ChangeKind kind, std::uint64_t former);
-
-  std::string bytes_;
 };
 
 // One record. Its views point into the bytes being read.

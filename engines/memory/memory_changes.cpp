@@ -12,6 +12,26 @@ namespace {
 // Of a digest as text.
 constexpr std::size_t kDigestBytes = 32;
 
+// Appends records to a string. The values of a row record follow it, see bytes().
+class ChangesWriter {
+ public:
+  void begin(ChangeKind kind) { bytes_ += static_cast<char>(kind); }
+  void begin(ChangeKind kind, std::uint64_t former) {
+    begin(kind);
+    bytes_.append(reinterpret_cast<const char*>(&former), sizeof(former));
+  }
+  void begin(ChangeKind kind, std::string_view text) {
+    begin(kind);
+    add(text.size());
+    bytes_ += text;
+  }
+  void add(std::uint64_t number) { value_bytes::put_number(bytes_, number); }
+  std::string& bytes() { return bytes_; }
+
+ private:
+  std::string bytes_;
+};
+
 std::uint64_t hash_of(const Row& row) {
   std::string bytes;
   for (const Value& value : row) value_bytes::put(bytes, value);
@@ -25,13 +45,13 @@ void write_definitions(const MemoryContent& before, const MemoryContent& after,
   before.tables.for_each([&](const std::string& name, const MemoryTable& table) {
     const MemoryTable* now = after.tables.find(name);
     if (now == nullptr || now->definition != table.definition)
-      out.definition("DROP TABLE " + table.definition->name);
+      out.begin(ChangeKind::definition, "DROP TABLE " + table.definition->name);
     return true;
   });
   after.tables.for_each([&](const std::string& name, const MemoryTable& table) {
     const MemoryTable* former = before.tables.find(name);
     if (former != nullptr && former->definition == table.definition) return true;
-    out.definition(table.definition->sql);
+    out.begin(ChangeKind::definition, table.definition->sql);
     std::set<std::int64_t>& rows = touched[name];
     rows.clear();
     table.rows.for_each([&](std::int64_t id, const MemoryTable::SharedRow&) {
@@ -46,14 +66,15 @@ void write_row(const MemoryTable::SharedRow* former, const MemoryTable::SharedRo
                std::int64_t id, ChangesWriter& out) {
   if (former == nullptr && now == nullptr) return;
   if (now == nullptr) {
-    out.remove(hash_of(**former));
+    out.begin(ChangeKind::remove, hash_of(**former));
   } else if (former == nullptr) {
-    out.insert();
+    out.begin(ChangeKind::insert);
   } else {
     std::uint64_t changed = 0;
     for (std::size_t i = 0; i < (*now)->size(); ++i)
       if ((**former)[i] != (**now)[i]) changed |= std::uint64_t{1} << std::min<std::size_t>(i, 63);
-    out.replace(hash_of(**former), changed);
+    out.begin(ChangeKind::replace, hash_of(**former));
+    out.add(changed);
   }
   value_bytes::put(out.bytes(), id);
   if (now == nullptr) return;
@@ -77,7 +98,7 @@ ChangesPart write_changes(const MemoryContent& before, const MemoryContent& afte
                           TouchedRows& touched, std::size_t max_bytes) {
   ChangesWriter out;
   const auto part = [&](bool is_last) -> ChangesPart {
-    return {.bytes = out.bytes().empty() ? "" : to_string(before.meta->digest) + out.take(),
+    return {.bytes = out.bytes().empty() ? "" : to_string(before.meta->digest) + out.bytes(),
             .is_last = is_last};
   };
   // Marks the definitions as written. No table has this name.
@@ -92,8 +113,11 @@ ChangesPart write_changes(const MemoryContent& before, const MemoryContent& afte
     bool is_named = false;
     while (!rows.empty()) {
       if (out.bytes().size() >= max_bytes) return part(false);
-      if (!std::exchange(is_named, true))
-        out.table(now->definition->name, 1, now->definition->columns.size());
+      if (!std::exchange(is_named, true)) {
+        out.begin(ChangeKind::table, now->definition->name);
+        out.add(1);
+        out.add(now->definition->columns.size());
+      }
       const std::int64_t id = *rows.begin();
       rows.erase(rows.begin());
       const auto* former_row = is_new ? nullptr : former->rows.find(id);

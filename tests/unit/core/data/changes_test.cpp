@@ -5,33 +5,36 @@
 namespace quorate {
 namespace {
 
+// The kinds and lengths are written out, as release 0.2 has stored them.
 std::string sample() {
-  ChangesWriter out;
-  out.schema(96);
-  out.definition("CREATE TABLE t (a, b)");
-  out.table("t", 1, 2);
-  out.insert();
-  for (const Value& value : {Value(std::int64_t{7}), Value(1.5), Value("x")})
-    value_bytes::put(out.bytes(), value);
-  out.replace(99, 3);
-  for (const Value& value : {Value(std::int64_t{8}), Value(), Value(Blob{"b"})})
-    value_bytes::put(out.bytes(), value);
-  out.update(98, 1);
-  value_bytes::put(out.bytes(), std::int64_t{9});
-  value_bytes::put_number(out.bytes(), 1);
-  value_bytes::put_text(out.bytes(), "new");
-  out.remove(97);
-  value_bytes::put(out.bytes(), std::int64_t{-1});
-  std::string name;
-  value_bytes::put_text(name, "t");
-  std::string values;
-  value_bytes::put(values, std::int64_t{5});
-  value_bytes::put_null(values);
-  out.sequence(name, 2, values);
-  return out.take();
+  std::string out;
+  const auto begin = [&out](char kind, char former) { out.append({kind, former}).append(7, '\0'); };
+  const auto put = [&out](std::initializer_list<Value> values) {
+    for (const Value& value : values) value_bytes::put(out, value);
+  };
+  begin(9, 96);
+  out.append({1, 21}).append("CREATE TABLE t (a, b)");
+  out.append({2, 1, 't', 1, 2});
+  out += '\3';
+  put({std::int64_t{7}, 1.5, "x"});
+  begin(4, 99);
+  out += '\3';
+  put({std::int64_t{8}, Null{}, Blob{"b"}});
+  begin(5, 98);
+  out += '\1';
+  put({std::int64_t{9}});
+  out += '\1';
+  put({"new"});
+  begin(6, 97);
+  put({std::int64_t{-1}});
+  out += '\7';
+  put({"t"});
+  out += '\2';
+  put({std::int64_t{5}, Null{}});
+  return out;
 }
 
-TEST_CASE("changes come back as they went") {
+TEST_CASE("the changes of release 0.2 are read") {
   const std::string bytes = sample();
   ChangesReader reader(bytes);
   const Change& change = reader.change();
