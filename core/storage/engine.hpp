@@ -148,7 +148,7 @@ class StorageEngine {
   // Opens a write transaction, runs each transaction of the batch as if in its own savepoint, and
   // holds the write transaction open until commit() or rollback(). A failed transaction does not
   // fail the batch. The call itself fails only if the database does; nothing is held then.
-  // Precondition: nothing is held. Prefer prepare_batch(), which rolls back by RAII.
+  // Precondition: nothing is held.
   virtual Result<BatchOutcome> prepare(const Batch& batch, const PrepareLimits& limits) = 0;
 
   // Like prepare(), for an opening or a continuation (core/data/write_lock_steps.hpp). An opening

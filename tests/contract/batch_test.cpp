@@ -1,7 +1,7 @@
 // Tests atomicity: batches, savepoints, and what a rollback undoes.
 #include <algorithm>
 
-#include "core/storage/prepared_batch.hpp"
+#include "tests/contract/prepared_batch.hpp"
 #include "tests/contract/support.hpp"
 
 namespace quorate::testing {

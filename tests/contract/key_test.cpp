@@ -1,5 +1,5 @@
 // Tests outcomes stored under idempotency keys: with the data, until they expire, and in snapshots.
-#include "core/storage/prepared_batch.hpp"
+#include "tests/contract/prepared_batch.hpp"
 #include "tests/contract/support.hpp"
 
 namespace quorate::testing {

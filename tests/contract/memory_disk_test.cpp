@@ -5,8 +5,8 @@
 #include <algorithm>
 
 #include "base/util/persistent_map.hpp"
-#include "core/storage/prepared_batch.hpp"
 #include "engines/memory/memory_engine.hpp"
+#include "tests/contract/prepared_batch.hpp"
 #include "tests/contract/support.hpp"
 
 namespace quorate::testing {

@@ -1,7 +1,7 @@
 // Tests identity and position, and what survives a restart, a snapshot and a restore.
 #include <fstream>
 
-#include "core/storage/prepared_batch.hpp"
+#include "tests/contract/prepared_batch.hpp"
 #include "tests/contract/support.hpp"
 
 namespace quorate::testing {

@@ -1,7 +1,7 @@
 // Tests that any database of the engine's kind can become the data of a cluster.
 #include <fstream>
 
-#include "core/storage/prepared_batch.hpp"
+#include "tests/contract/prepared_batch.hpp"
 #include "tests/contract/support.hpp"
 
 namespace quorate::testing {

@@ -6,9 +6,9 @@
 #include <atomic>
 #include <cstdlib>
 
-#include "core/storage/prepared_batch.hpp"
 #include "engines/memory/memory_engine.hpp"
 #include "tests/contract/example/example_engine.hpp"
+#include "tests/contract/prepared_batch.hpp"
 
 namespace quorate::testing {
 

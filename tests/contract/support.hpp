@@ -11,9 +11,9 @@
 #include <utility>
 #include <vector>
 
-#include "core/storage/prepared_batch.hpp"
 #include "core/storage/replicated_engine.hpp"
 #include "engines/registry.hpp"
+#include "tests/contract/prepared_batch.hpp"
 #include "tests/contract/work_clock.hpp"
 
 namespace quorate::testing {

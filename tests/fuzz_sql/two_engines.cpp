@@ -13,11 +13,11 @@
 #include <vector>
 
 #include "core/commands/command.hpp"
-#include "core/storage/prepared_batch.hpp"
 #include "core/storage/replicated_engine.hpp"
 #include "engines/registry.hpp"
 #include "server/api/transactions/transaction_json.hpp"
 #include "server/json/json_reader.hpp"
+#include "tests/contract/prepared_batch.hpp"
 #include "tests/contract/sqlite/history_mirror.hpp"
 #include "tests/contract/ticking_clock.hpp"
 

@@ -1,6 +1,6 @@
 // Tests constraints that SQLite would check only at COMMIT, and the row counts of less common
 // statements.
-#include "core/storage/prepared_batch.hpp"
+#include "tests/contract/prepared_batch.hpp"
 #include "tests/contract/support.hpp"
 
 namespace quorate::testing {

@@ -10,9 +10,9 @@
 #include <fstream>
 
 #include "base/files/file.hpp"
-#include "core/storage/prepared_batch.hpp"
 #include "engines/registry.hpp"
 #include "engines/sqlite/pages/files/write_ahead_log.hpp"
+#include "tests/contract/prepared_batch.hpp"
 #include "tests/contract/support.hpp"
 
 namespace {

@@ -4,8 +4,8 @@
 
 #include <atomic>
 
-#include "core/storage/prepared_batch.hpp"
 #include "engines/sqlite/base/request_limits.hpp"
+#include "tests/contract/prepared_batch.hpp"
 #include "tests/contract/support.hpp"
 #include "tests/contract/ticking_clock.hpp"
 

@@ -2,7 +2,7 @@
 // rewrite them at any time, even when a savepoint begins or during a commit.
 #include <random>
 
-#include "core/storage/prepared_batch.hpp"
+#include "tests/contract/prepared_batch.hpp"
 #include "tests/contract/support.hpp"
 
 namespace quorate::testing {

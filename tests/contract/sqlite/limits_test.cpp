@@ -3,8 +3,8 @@
 #include <chrono>
 
 #include "base/util/memory_budget.hpp"
-#include "core/storage/prepared_batch.hpp"
 #include "engines/common/parameter_binding.hpp"
+#include "tests/contract/prepared_batch.hpp"
 #include "tests/contract/support.hpp"
 
 namespace quorate::testing {

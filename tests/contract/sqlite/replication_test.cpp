@@ -1,6 +1,6 @@
 // Tests that applying an engine's changes makes another engine equal, whatever SQL caused them.
 // Every TestEngine has a follower, which is compared at the end.
-#include "core/storage/prepared_batch.hpp"
+#include "tests/contract/prepared_batch.hpp"
 #include "tests/contract/support.hpp"
 
 namespace quorate::testing {

@@ -3,7 +3,7 @@
 #include <chrono>
 #include <thread>
 
-#include "core/storage/prepared_batch.hpp"
+#include "tests/contract/prepared_batch.hpp"
 #include "tests/contract/support.hpp"
 
 namespace quorate::testing {

@@ -1,5 +1,5 @@
 // Tests table properties that only SQLite has.
-#include "core/storage/prepared_batch.hpp"
+#include "tests/contract/prepared_batch.hpp"
 #include "tests/contract/sqlite/foreign_files.hpp"
 
 namespace quorate::testing {

@@ -1,5 +1,5 @@
 // Tests statements with which SQLite would damage a sound database.
-#include "core/storage/prepared_batch.hpp"
+#include "tests/contract/prepared_batch.hpp"
 #include "tests/contract/support.hpp"
 
 namespace quorate::testing {
