@@ -182,7 +182,6 @@ class Replica {
 
   OutcomeLookup& outcomes() { return outcomes_; }
   EngineFiles& files() { return *engine_; }
-  SnapshotStore& snapshot_store() { return *store_; }
 
  private:
   const NodeRuntime& node_;

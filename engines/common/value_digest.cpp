@@ -46,12 +46,6 @@ void ValueDigest::add_row(const Row& row) {
   for (const Value& value : row) add_value(value);
 }
 
-void ValueDigest::add_digest(const Digest& digest) {
-  add_tag('d');
-  add_bytes(&digest.high, sizeof(digest.high));
-  add_bytes(&digest.low, sizeof(digest.low));
-}
-
 Digest ValueDigest::finish() {
   if (!streaming_) return digest_of({buffer_.get(), buffered_});
   stream_->add(buffer_.get(), buffered_);

@@ -32,7 +32,6 @@ class ValueDigest {
   void add_blob(std::string_view value) { add_sized('b', value); }
   void add_value(const Value& value);
   void add_row(const Row& row);
-  void add_digest(const Digest& digest);
 
   // Returns the digest of everything added since reset().
   Digest finish();

@@ -17,6 +17,7 @@
 #include "base/files/file.hpp"
 #include "base/util/random_number.hpp"
 #include "core/storage/snapshot_files.hpp"
+#include "core/storage/unused_path.hpp"
 #include "engines/registry.hpp"
 #include "server/cluster/database_files.hpp"
 #include "server/cluster/file_access.hpp"
@@ -181,8 +182,7 @@ bool can_replace_log(const std::string& engine_name, const NodeConfig& node) {
 Result<void> set_state_aside(const NodeConfig& node) {
   const std::string state = database_file(node.database, "-state");
   if (!fs::exists(state)) return {};
-  std::string aside = state + ".before";
-  for (int i = 2; fs::exists(aside); ++i) aside = state + ".before-" + std::to_string(i);
+  const std::string aside = unused_path(state + ".before");
   spdlog::warn("{} is kept as {}. Put it back together with the database.", state, aside);
   for (const char* suffix : {"-wal", ""}) {
     if (!fs::exists(state + suffix)) continue;
@@ -212,10 +212,9 @@ Result<void> open_database(const std::string& engine_name, const NodeConfig& nod
 }  // namespace
 
 Result<void> set_database_aside(const NodeConfig& node, const Error& damage) {
-  std::string mark = ".damaged";
   const std::string target = link_target(node.database);
-  for (int i = 2; fs::exists(target + mark); ++i) mark = ".damaged-" + std::to_string(i);
-  const fs::path aside = target + mark;
+  const fs::path aside = unused_path(target + ".damaged");
+  const std::string mark = aside.string().substr(target.size());
   spdlog::error("the database of node {} cannot be used, and is kept in {}: {}", node.id,
                 aside.string(), damage.message);
   // Move the database first: without it, SQLite ignores a leftover write-ahead log.

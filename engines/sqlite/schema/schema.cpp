@@ -139,21 +139,6 @@ std::string from_table(SQLite::Database& database, const ListedTable& table) {
   return from + " NOT INDEXED";
 }
 
-std::uint64_t feed_rows(SQLite::Database& database, const std::string& query, ValueDigest& digest) {
-  SQLite::Statement rows(database, query);
-  std::uint64_t count = 0;
-  while (rows.executeStep()) {
-    ++count;
-    for (int i = 0; i < rows.getColumnCount(); ++i) feed_column(digest, rows.getColumn(i));
-  }
-  return count;
-}
-
-std::uint64_t feed_table(SQLite::Database& database, const ListedTable& table,
-                         ValueDigest& digest) {
-  return feed_rows(database, ordered_rows(database, table), digest);
-}
-
 // Returns false for problems that ordinary statements can cause in a sound database: ALTER TABLE
 // can admit values of the wrong type, a full-text table may index content that has changed
 // elsewhere, and clients can write to the shadow tables of virtual tables.
@@ -299,7 +284,11 @@ ContentDigest digest_content(SQLite::Database& database) {
   result.schema = digest.finish();
   for (const ListedTable& table : tables_with_rows(database)) {
     digest.reset();
-    const std::uint64_t rows = feed_table(database, table, digest);
+    std::uint64_t rows = 0;
+    for (SQLite::Statement row(database, ordered_rows(database, table)); row.executeStep();
+         ++rows) {
+      for (int i = 0; i < row.getColumnCount(); ++i) feed_column(digest, row.getColumn(i));
+    }
     if (rows == 0 && table.name == "_cluster_keys") continue;
     result.tables[table.name] = {digest.finish(), rows};
   }

@@ -24,13 +24,6 @@ std::uint64_t schema_hash(SQLite::Database& database);
 // Returns a FROM clause that reads the table itself, and never an index instead.
 std::string from_table(SQLite::Database& database, const ListedTable& table);
 
-// Adds the rows of a query to a digest. Returns their number.
-std::uint64_t feed_rows(SQLite::Database& database, const std::string& query, ValueDigest& digest);
-
-// Adds all rows of a table to a digest, in the order of the primary key or rowid. Returns the
-// number of rows.
-std::uint64_t feed_table(SQLite::Database& database, const ListedTable& table, ValueDigest& digest);
-
 // Checks the database for damage. Errors: corrupt.
 Result<void> check_soundness(SQLite::Database& database);
 
