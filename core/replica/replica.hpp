@@ -178,11 +178,6 @@ class Replica {
   // Once the executors have stopped: fails the reads and comparisons that wait.
   void close_reads(const Error& why);
 
-  // --- only for the switch of formats, which holds writes back and replaces the database ---
-
-  OutcomeLookup& outcomes() { return outcomes_; }
-  EngineFiles& files() { return *engine_; }
-
  private:
   const NodeRuntime& node_;
   NodeHealth& health_;

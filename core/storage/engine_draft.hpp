@@ -2,7 +2,7 @@
 //
 // The draft is the replica, plus the batches that are not applied yet. prepare() and extend() add
 // transactions to the open batch, changes() seals it, and the next batch may then run on top.
-// Nothing in the draft is durable or visible to readers. Only the format `pages` has a draft.
+// Nothing in the draft is durable or visible to readers.
 //
 // Between the sealed batches and the open one lies the released batch. Its interactive transactions
 // have committed in the draft and released the write lock early. changes() seals them as one batch.

@@ -15,8 +15,6 @@ class FormerNode {
   // node's, and that the SQL in the log runs. An empty `cluster_id` matches any cluster.
   static Result<FormerNode> check(const NodeConfig& node, const std::string& cluster_id);
 
-  const NodeConfig& config() const { return node_; }
-  const FormerMeta& meta() const { return meta_; }
   // The position of the database; nullopt if 0.1 did not trust it.
   std::optional<Position> applied() const;
 
