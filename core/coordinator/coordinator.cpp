@@ -5,6 +5,7 @@
 
 #include "base/util/error_reason.hpp"
 #include "core/coordinator/coordinator_routing.hpp"
+#include "core/coordinator/response_callbacks.hpp"
 #include "core/coordinator/stored_key.hpp"
 #include "core/coordinator/table_renames.hpp"
 #include "core/data/read_stamp.hpp"
@@ -20,14 +21,6 @@ constexpr std::int64_t kStatusWaitUs = 1'000'000;
 std::string make_id(Executor& executor, const Transaction& transaction) {
   const Digest id{.high = executor.random(), .low = executor.random()};
   return to_string(transaction.key ? with_read_stamp(id, transaction.rights) : id);
-}
-
-// Adapts a callback for an index to one for a CallResponse.
-auto answer_index(Database::Callback<std::uint64_t> done) {
-  return [done = std::move(done)](Result<CallResponse> answer) mutable {
-    if (!answer) return done(fail(answer));
-    done(std::get<IndexAnswer>(*answer).index);
-  };
 }
 
 }  // namespace

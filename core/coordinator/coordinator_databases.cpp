@@ -3,19 +3,9 @@
 #include <utility>
 
 #include "core/coordinator/coordinator_routing.hpp"
+#include "core/coordinator/response_callbacks.hpp"
 
 namespace quorate {
-namespace {
-
-template <typename Answer>
-auto answer_as(Database::Callback<Answer> done) {
-  return [done = std::move(done)](Result<CallResponse> answer) mutable {
-    if (!answer) return done(fail(answer));
-    done(std::get<Answer>(std::move(*answer)));
-  };
-}
-
-}  // namespace
 
 // Passes each request on to the coordinator, with the id of its database.
 class MultiDbCoordinator::RoutedDatabase final : public Database {
