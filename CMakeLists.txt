@@ -40,7 +40,8 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   # g++ takes the sources of a unit for headers, and warns of their anonymous namespaces.
   add_compile_options(-Wno-missing-field-initializers $<$<COMPILE_LANGUAGE:CXX>:-Wno-subobject-linkage>)
 else()
-  add_compile_options(-Wshadow -Wno-missing-designated-field-initializers)
+  # The last checks the annotations of base/util/checked_mutex.hpp.
+  add_compile_options(-Wshadow -Wno-missing-designated-field-initializers -Werror=thread-safety)
   # This saves a fifth of the time to compile. A stream of inserts gets a tenth slower, so it is only for tests.
   set(LESS_INLINING -mllvm=-inlinedefault-threshold=100 -mllvm=-inlinehint-threshold=150)
 endif()

@@ -7,5 +7,3 @@ compile_together(quorate_clients WARM ".*" "volume"
                  COLD "cli/(commands|migrations|status)|cpp/client_command|mount/mount_command" "volume/(cli|copy)"
                       "volume/(address|compose|service)")
 precompile_headers(quorate_clients <CLI/CLI.hpp> <base/json/json_tree.hpp> <spdlog/spdlog.h>)
-# Checks the annotations of base/util/checked_mutex.hpp.
-target_compile_options(quorate_clients PRIVATE $<$<CXX_COMPILER_ID:Clang>:-Werror=thread-safety>)

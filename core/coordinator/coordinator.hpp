@@ -115,9 +115,8 @@ class MultiDbCoordinator final : public Database, public Cluster, public Databas
  private:
   void send_write(Transaction transaction, WriteOptions options, Callback<WriteReceipt> done);
 
-  struct Routing;
-  class RoutedDatabase;
-  std::shared_ptr<Routing> impl_;
+  struct Parts;
+  std::unique_ptr<Parts> parts_;
 };
 
 }  // namespace quorate

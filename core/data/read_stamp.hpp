@@ -7,6 +7,7 @@
 #include <string>
 
 #include "core/data/answers.hpp"
+#include "core/runtime/executor.hpp"
 
 namespace quorate {
 
@@ -20,6 +21,12 @@ inline Digest with_read_stamp(Digest id, const SharedValue<Rights>& rights) {
     for (const char c : table) text += lower_char(c);
   }
   return {.high = id.high, .low = digest_of(text).low};
+}
+
+// Draws the id for a transaction that has its rights already.
+inline std::string new_transaction_id(Executor& executor, const Transaction& transaction) {
+  const Digest id{.high = executor.random(), .low = executor.random()};
+  return to_string(transaction.key ? with_read_stamp(id, transaction.rights) : id);
 }
 
 // Error: not_permitted with Outcome::applied, if the stored outcome has rows, and these permissions
