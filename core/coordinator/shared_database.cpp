@@ -5,24 +5,67 @@
 #include <utility>
 
 #include "base/util/guaranteed_callback.hpp"
-#include "core/coordinator/shared_database_impl.hpp"
+#include "core/coordinator/shared_reads.hpp"
+#include "core/coordinator/shared_writes.hpp"
 #include "core/coordinator/stored_key.hpp"
 #include "core/coordinator/table_renames.hpp"
 #include "core/data/read_stamp.hpp"
+#include "core/replica/query_stream.hpp"
+#include "core/runtime/growing_pool.hpp"
 
 namespace quorate {
 
 namespace {
 constexpr std::chrono::seconds kStartTime{30};
 constexpr std::chrono::milliseconds kStartPause{200};
+constexpr std::chrono::milliseconds kSweepTime{50};
+constexpr std::chrono::seconds kLookTime{2};
 constexpr const char* kNoNodes = "\"node\" is for databases that Quorate replicates itself.";
 }  // namespace
 
-SharedDatabase::SharedDatabase(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
+struct SharedDatabase::Parts {
+  Parts(Options given, std::unique_ptr<StorageEngine> first)
+      : options(std::move(given)), pool(options, std::move(first)) {}
+
+  void sweep() {
+    const Deadline now = std::chrono::steady_clock::now();
+    writes.sweep(now);
+    reads.pass_on_late_reads(now);
+    reads.end_expired_reads(now);
+    streams.end_expired(to_us(now));
+    pool.close_idle();
+    readers.post_at(readers.now_us() + to_us(kSweepTime), [this] { sweep(); });
+  }
+
+  void watch() {
+    servers.look();
+    readers.post_at(readers.now_us() + to_us(kLookTime), [this] { watch(); });
+  }
+
+  const Options options;
+  const std::shared_ptr<const Accounts> accounts = std::make_shared<const Accounts>();
+  SessionPool pool;
+  GrowingPool readers{
+      {.name = "read", .threads = options.sessions, .most_replaced = options.sessions}};
+  // Most of those that take this long wait for a lock, and begin again later.
+  GrowingPool writers{{.name = "write",
+                       .threads = options.sessions,
+                       .patience = std::chrono::milliseconds(250),
+                       .most_replaced = options.sessions,
+                       .ended_at_once = options.sessions}};
+  ServerSurvey servers{options, pool};
+  SharedAttempts attempts{options, pool};
+  SharedWrites writes{options, pool, attempts, writers};
+  SharedReads reads{options, pool, servers, readers};
+  QueryStreams streams{options.name,
+                       std::bind_front(&StorageEngine::open_cursor, &pool.own_session()), readers,
+                       options.limits};
+};
+
+SharedDatabase::SharedDatabase(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {}
 
 Result<std::unique_ptr<SharedDatabase>> SharedDatabase::open(Options options) {
-  auto impl = std::make_unique<Impl>(std::move(options));
-  const auto try_to_open = [&given = impl->options]() -> Result<std::unique_ptr<StorageEngine>> {
+  const auto try_to_open = [&given = options]() -> Result<std::unique_ptr<StorageEngine>> {
     Result<std::unique_ptr<StorageEngine>> session = given.open();
     if (!session || !given.mode) return session;
     if (auto checked = given.mode->check_setup(); !checked) return fail(checked);
@@ -32,20 +75,16 @@ Result<std::unique_ptr<SharedDatabase>> SharedDatabase::open(Options options) {
   // It may be starting, too.
   const Deadline latest = std::chrono::steady_clock::now() + kStartTime;
   while (!first && is_retryable(first.error().code) && std::chrono::steady_clock::now() < latest) {
-    if (!impl->options.keeps_waiting(first.error()))
+    if (!options.keeps_waiting(first.error()))
       return fail(ErrorCode::shutting_down, "Stopped while waiting for the database.");
     std::this_thread::sleep_for(kStartPause);
     first = try_to_open();
   }
   if (!first) return fail(first);
-  impl->note((*first)->get_version());
-  impl->streaming = std::move(*first);
-  impl->streams = std::make_unique<QueryStreams>(
-      impl->options.name, std::bind_front(&StorageEngine::open_cursor, impl->streaming.get()),
-      impl->readers, impl->options.limits);
-  impl->sweep();
-  impl->watch();
-  return std::unique_ptr<SharedDatabase>(new SharedDatabase(std::move(impl)));
+  auto parts = std::make_unique<Parts>(std::move(options), std::move(*first));
+  parts->sweep();
+  parts->watch();
+  return std::unique_ptr<SharedDatabase>(new SharedDatabase(std::move(parts)));
 }
 
 SharedDatabase::~SharedDatabase() {
@@ -53,16 +92,11 @@ SharedDatabase::~SharedDatabase() {
 }
 
 bool SharedDatabase::stop(std::chrono::milliseconds grace) {
-  bool is_done = false;
-  {
-    std::unique_lock lock(impl_->queue_mutex);
-    impl_->is_stopping = true;
-    is_done = impl_->all_answered.wait_for(lock, grace, [this] { return impl_->outstanding == 0; });
-  }
-  impl_->streams->end_all(
+  const bool is_done = parts_->writes.drain(std::chrono::steady_clock::now() + grace);
+  parts_->streams.end_all(
       {.code = ErrorCode::shutting_down, .message = "The process is stopping."});
-  impl_->readers.stop();
-  impl_->writers.stop();
+  parts_->readers.stop();
+  parts_->writers.stop();
   return is_done;
 }
 
@@ -76,16 +110,14 @@ void SharedDatabase::write(Transaction transaction, WriteOptions options,
 
 void SharedDatabase::send_write(Transaction transaction, WriteOptions options,
                                 Callback<WriteReceipt> done) {
-  if (transaction.id.empty()) {
-    const Digest id{.high = impl_->writers.random(), .low = impl_->writers.random()};
-    transaction.id = to_string(transaction.key ? with_read_stamp(id, options.context.rights) : id);
-  }
+  transaction.rights = options.context.rights;
+  if (transaction.id.empty()) transaction.id = new_transaction_id(parts_->writers, transaction);
   const ConsistencyMode mode = stronger(transaction.mode.value_or(known_mode()), known_mode());
-  if (!impl_->options.mode && mode == ConsistencyMode::dual_write) {
+  if (!parts_->options.mode && mode == ConsistencyMode::dual_write) {
     return done(fail(ErrorCode::malformed_request,
                      "For this database, \"mode\" needs a server that was started with --mode."));
   }
-  transaction.mode = impl_->options.mode ? std::optional(mode) : std::nullopt;
+  transaction.mode = parts_->options.mode ? std::optional(mode) : std::nullopt;
   const auto is_repeated = [](const Statement& statement) {
     return statement.repetition.has_value();
   };
@@ -96,22 +128,21 @@ void SharedDatabase::send_write(Transaction transaction, WriteOptions options,
                      "For that, connect to the database itself: it can undo a transaction, and "
                      "defer constraints."));
   }
-  transaction.rights = options.context.rights;
   if (transaction.key)
     transaction.key->key = stored_key(options.context.account(), std::move(transaction.key->key));
-  impl_->submit({.transaction = std::move(transaction),
-                 .deadline = options.deadline,
-                 .is_abandoned = options.context.is_abandoned,
-                 .done = std::move(done)});
+  parts_->writes.submit({.transaction = std::move(transaction),
+                         .deadline = options.deadline,
+                         .is_abandoned = options.context.is_abandoned,
+                         .done = std::move(done)});
 }
 
 void SharedDatabase::find_key(std::string key, WriteOptions options, Callback<KeyState> done) {
-  impl_->readers.post([this, key = stored_key(options.context.account(), std::move(key)),
-                       done = GuaranteedCallback<KeyState>(std::move(done))]() mutable {
-    auto session = impl_->borrow_session();
+  parts_->readers.post([this, key = stored_key(options.context.account(), std::move(key)),
+                        done = GuaranteedCallback<KeyState>(std::move(done))]() mutable {
+    auto session = parts_->pool.borrow_session();
     if (!session) return done(fail(session));
-    Result<KeyState> state = impl_->state_of_key(**session, key);
-    impl_->give_back(std::move(*session));
+    Result<KeyState> state = parts_->attempts.state_of_key(**session, key);
+    parts_->pool.give_back(std::move(*session));
     done(std::move(state));
   });
 }
@@ -122,9 +153,9 @@ void SharedDatabase::query(Query query, ReadOptions options, Callback<QueryRespo
   query.deadline = options.deadline;
   query.is_abandoned = options.context.is_abandoned;
   if (options.consistency == ReadConsistency::local) query.min_index = options.min_index;
-  impl_->submit(
-      std::make_shared<Impl::PendingRead>(std::move(query), options.deadline, options.min_index,
-                                          GuaranteedCallback<QueryResponse>(std::move(done))));
+  parts_->reads.submit(std::make_shared<SharedReads::PendingRead>(
+      std::move(query), options.deadline, options.min_index,
+      GuaranteedCallback<QueryResponse>(std::move(done))));
 }
 
 void SharedDatabase::open_stream(Query query, ReadOptions options,
@@ -133,107 +164,77 @@ void SharedDatabase::open_stream(Query query, ReadOptions options,
   query.rights = options.context.rights;
   query.deadline = options.deadline;
   if (options.consistency == ReadConsistency::local) query.min_index = options.min_index;
-  impl_->readers.post([this, query = std::move(query),
-                       done = GuaranteedCallback<std::unique_ptr<QueryStream>>(std::move(
-                           done))]() mutable { done(impl_->streams->open(std::move(query))); });
+  parts_->readers.post([this, query = std::move(query),
+                        done = GuaranteedCallback<std::unique_ptr<QueryStream>>(std::move(
+                            done))]() mutable { done(parts_->streams.open(std::move(query))); });
+}
+
+template <typename T>
+void SharedDatabase::refuse(const char* what, Callback<T> done) const {
+  done(fail(ErrorCode::not_supported, "Quorate does not replicate this database, so it cannot " +
+                                          std::string(what) + ". " + parts_->options.own_tools));
 }
 
 void SharedDatabase::backup(std::filesystem::path, CopyKind, Callback<Position> done) {
-  impl_->refuse("back it up", std::move(done));
+  refuse("back it up", std::move(done));
 }
 void SharedDatabase::copy_before_restore(ReplacedDataWish, Callback<bool> done) {
-  impl_->refuse("restore it", std::move(done));
+  refuse("restore it", std::move(done));
 }
 void SharedDatabase::restore(RestoreRecord, WriteOptions, Callback<std::uint64_t> done) {
-  impl_->refuse("restore it", std::move(done));
+  refuse("restore it", std::move(done));
 }
 void SharedDatabase::set_mode(ConsistencyMode, WriteOptions, Callback<std::uint64_t> done) {
-  impl_->refuse("change how it is replicated", std::move(done));
+  refuse("change how it is replicated", std::move(done));
 }
 void SharedDatabase::set_accounts(const Accounts&, WriteOptions, Callback<std::uint64_t> done) {
-  impl_->refuse("keep users for it", std::move(done));
+  refuse("keep users for it", std::move(done));
 }
 void SharedDatabase::change_settings(SettingsChange, WriteOptions, Callback<std::uint64_t> done) {
-  impl_->refuse("keep settings for it", std::move(done));
+  refuse("keep settings for it", std::move(done));
 }
 void SharedDatabase::verify(WriteOptions, Callback<VerifyReport> done) {
-  impl_->refuse("compare its copies", std::move(done));
+  refuse("compare its copies", std::move(done));
 }
 void SharedDatabase::transfer_leadership(NodeId, WriteOptions, Callback<std::uint64_t> done) {
-  impl_->refuse("choose its leader", std::move(done));
+  refuse("choose its leader", std::move(done));
 }
 void SharedDatabase::change_member(MemberCall, WriteOptions, Callback<std::uint64_t> done) {
-  impl_->refuse("add or remove its servers", std::move(done));
+  refuse("add or remove its servers", std::move(done));
 }
 
 void SharedDatabase::latest_accounts(Callback<std::shared_ptr<const Accounts>> done) {
-  done(impl_->accounts);
+  done(parts_->accounts);
 }
 std::shared_ptr<const Accounts> SharedDatabase::known_accounts() const {
-  return impl_->accounts;
+  return parts_->accounts;
 }
 
 void SharedDatabase::status(WriteOptions, Callback<ClusterStatus> done) {
-  impl_->readers.post([this, done = GuaranteedCallback<ClusterStatus>(std::move(done))]() mutable {
-    impl_->look_at_servers();
+  parts_->readers.post([this, done = GuaranteedCallback<ClusterStatus>(std::move(done))]() mutable {
+    parts_->servers.look();
     done(known_status());
   });
 }
 
 ConsistencyMode SharedDatabase::known_mode() const {
-  return impl_->options.mode ? impl_->options.mode->mode() : ConsistencyMode::quorum;
+  return parts_->options.mode ? parts_->options.mode->mode() : ConsistencyMode::quorum;
 }
 
 ClusterStatus SharedDatabase::known_status() const {
-  ClusterStatus status{.mode = known_mode(),
-                       .term = impl_->term,
-                       .commit_index = impl_->index,
-                       .source = impl_->options.name};
-  const std::lock_guard lock(impl_->servers_mutex);
-  for (const DatabaseServer& server : impl_->servers) {
-    if (server.is_leader) status.leader = server.name;
-    const std::uint64_t index = server.is_leader ? status.commit_index : server.applied_index;
-    status.nodes.push_back({.id = server.name,
-                            .role = server.is_leader ? "leader" : "follower",
-                            .state = server.is_running ? "running" : "catching_up",
-                            .detail = server.detail,
-                            .engine = impl_->options.name,
-                            .engine_version = impl_->streaming->version(),
-                            .match_index = index,
-                            .applied_index = index,
-                            .lag = std::max(status.commit_index, index) - index});
-    if (!server.is_leader || impl_->shortfall.empty()) continue;
-    std::string& detail = status.nodes.back().detail;
-    detail += (detail.empty() ? "" : " ") + ("Writes are refused: " + impl_->shortfall);
-    status.write_refusal = {.code = ErrorCode::node_unavailable, .message = impl_->shortfall};
-  }
-  for (const std::string& name : impl_->missing_servers) {
-    // It is listed already if it catches up.
-    if (std::ranges::find(status.nodes, name, &NodeStatus::id) != status.nodes.end()) continue;
-    status.nodes.push_back({.id = name,
-                            .role = "follower",
-                            .state = "unreachable",
-                            .detail = "It does not follow the leader.",
-                            .engine = impl_->options.name});
-  }
-  return status;
+  return parts_->servers.status(known_mode());
 }
 
 CoreCounts SharedDatabase::counts() const {
-  CoreCounts counts{.decided = impl_->decided};
-  for (std::size_t i = 0; i < kErrorCodes; ++i) counts.refused[i] = impl_->refused[i];
-  return counts;
+  return parts_->writes.counts();
 }
 
 std::uint64_t SharedDatabase::applied_index() const {
-  return impl_->index;
+  return parts_->pool.index();
 }
 
 Result<void> SharedDatabase::check_ready() const {
-  const std::lock_guard lock(impl_->servers_mutex);
-  if (impl_->health && std::chrono::steady_clock::now() > impl_->look_due)
-    return fail(ErrorCode::node_unavailable, "The database, or its pooler, does not answer.");
-  return impl_->health;
+  return parts_->servers.check_ready();
 }
 
 }  // namespace quorate

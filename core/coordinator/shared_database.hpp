@@ -2,14 +2,12 @@
 // through several sessions, and keep nothing of their own.
 #pragma once
 
-#include <functional>
 #include <memory>
 #include <string>
 
 #include "core/coordinator/cluster.hpp"
 #include "core/coordinator/database.hpp"
-#include "core/coordinator/shared_mode.hpp"
-#include "core/storage/engine.hpp"
+#include "core/coordinator/shared_options.hpp"
 
 namespace quorate {
 
@@ -17,22 +15,7 @@ class SharedDatabase final : public Database, public Cluster {
  public:
   using Database::Callback;
 
-  struct Options {
-    // Opens a session. Called from any thread; may block for a few seconds.
-    std::function<Result<std::unique_ptr<StorageEngine>>()> open;
-    CoreLimits limits;
-    // Transactions that run at the same time, and as many queries.
-    std::size_t sessions = 16;
-    // What clients see as the node that has served them.
-    std::string name = "database";
-    // How the database does what Quorate only does for databases that it replicates itself: one
-    // sentence for users.
-    std::string own_tools;
-    // Null if the database's own settings say when a write is acknowledged.
-    std::shared_ptr<SharedMode> mode = {};
-    // Is told again and again why open() waits. Returns false to give up.
-    std::function<bool(const Error&)> keeps_waiting = [](const Error&) { return true; };
-  };
+  using Options = SharedOptions;
 
   // Waits for a while if the database is unavailable. Errors: those of opening a session, and of
   // SharedMode::check_setup().
@@ -81,9 +64,12 @@ class SharedDatabase final : public Database, public Cluster {
  private:
   void send_write(Transaction transaction, WriteOptions options, Callback<WriteReceipt> done);
 
-  struct Impl;
-  explicit SharedDatabase(std::unique_ptr<Impl> impl);
-  std::unique_ptr<Impl> impl_;
+  template <typename T>
+  void refuse(const char* what, Callback<T> done) const;
+
+  struct Parts;
+  explicit SharedDatabase(std::unique_ptr<Parts> parts);
+  std::unique_ptr<Parts> parts_;
 };
 
 }  // namespace quorate

@@ -1,9 +1,10 @@
+#include "core/coordinator/shared_reads.hpp"
+
 #include <algorithm>
 #include <thread>
 #include <utility>
 
 #include "base/util/backoff.hpp"
-#include "core/coordinator/shared_database_impl.hpp"
 #include "core/runtime/task_end.hpp"
 
 namespace quorate {
@@ -43,46 +44,46 @@ bool must_wait(const Result<QueryResponse>& response) {
 
 }  // namespace
 
-bool SharedDatabase::Impl::may_share(const PendingRead& read) const {
+bool SharedReads::may_share(const PendingRead& read) const {
   return !read.has_begun && read.query.kind == QueryKind::statement && read.query.others.empty() &&
-         read_times.is_short(read.query.sql);
+         read_times_.is_short(read.query.sql);
 }
 
-void SharedDatabase::Impl::submit(std::shared_ptr<PendingRead> read) {
-  std::unique_lock lock(reads_mutex);
-  if (waiting_reads.size() >= options.limits.waiting_reads) {
+void SharedReads::submit(std::shared_ptr<PendingRead> read) {
+  MutexLock lock(mutex_);
+  if (waiting_reads_.size() >= options_.limits.waiting_reads) {
     lock.unlock();
     return read->answer(fail(ErrorCode::overloaded, "Too many reads are waiting. Retry shortly."));
   }
-  const bool is_expected = may_share(*read) && waiting_reads.size() < read_tasks * kReadsAtOnce;
-  waiting_reads.push_back(std::move(read));
+  const bool is_expected = may_share(*read) && waiting_reads_.size() < read_tasks_ * kReadsAtOnce;
+  waiting_reads_.push_back(std::move(read));
   if (is_expected) return;
-  ++read_tasks;
-  readers.post([this] { read_next(); });
+  ++read_tasks_;
+  readers_.post([this] { read_next(); });
 }
 
-void SharedDatabase::Impl::read_next() {
+void SharedReads::read_next() {
   Reads taken;
   bool needs_others = false;
   const Deadline now = std::chrono::steady_clock::now();
   {
-    const std::lock_guard lock(reads_mutex);
-    --read_tasks;
+    const MutexLock lock(mutex_);
+    --read_tasks_;
     bool may_continue = true;
-    while (may_continue && !waiting_reads.empty() && taken.size() < kReadsAtOnce) {
-      may_continue = may_share(*waiting_reads.front());
+    while (may_continue && !waiting_reads_.empty() && taken.size() < kReadsAtOnce) {
+      may_continue = may_share(*waiting_reads_.front());
       if (!may_continue && !taken.empty()) break;
-      taken.push_back(std::move(waiting_reads.front()));
-      waiting_reads.pop_front();
+      taken.push_back(std::move(waiting_reads_.front()));
+      waiting_reads_.pop_front();
     }
     for (const auto& read : taken) {
       if (!std::exchange(read->has_begun, true))
-        read->query.deadline = std::min(read->deadline, now + *options.limits.statement_time);
+        read->query.deadline = std::min(read->deadline, now + *options_.limits.statement_time);
     }
-    needs_others = waiting_reads.size() > read_tasks * kReadsAtOnce;
-    read_tasks += needs_others ? 1 : 0;
+    needs_others = waiting_reads_.size() > read_tasks_ * kReadsAtOnce;
+    read_tasks_ += needs_others ? 1 : 0;
   }
-  if (needs_others) readers.post([this] { read_next(); });
+  if (needs_others) readers_.post([this] { read_next(); });
   std::erase_if(taken, [now](const auto& read) {
     if (now < read->query.deadline) return false;
     read->answer(busy());
@@ -92,33 +93,33 @@ void SharedDatabase::Impl::read_next() {
   if (taken.size() > 1) read_together(taken);
 }
 
-Result<QueryResponse> SharedDatabase::Impl::respond(const PendingRead& read, std::uint64_t seen,
-                                                    Result<QueryResult> result) {
+Result<QueryResponse> SharedReads::respond(const PendingRead& read, std::uint64_t seen,
+                                           Result<QueryResult> result) {
   if (!result) return fail(result);
   // The leader has shown everything that was known to be committed before.
   if (!read.query.min_index) result->index = std::max(result->index, seen);
-  note({.index = result->index});
+  pool_.note({.index = result->index});
   if (result->index < read.min_index) {
     return fail(ErrorCode::stale_read,
                 "No server has reached index " + std::to_string(read.min_index) + " yet.");
   }
-  return QueryResponse{.result = std::move(*result), .node = options.name};
+  return QueryResponse{.result = std::move(*result), .node = options_.name};
 }
 
-void SharedDatabase::Impl::read_alone(const std::shared_ptr<PendingRead>& pending) {
+void SharedReads::read_alone(const std::shared_ptr<PendingRead>& pending) {
   PendingRead& read = *pending;
   std::chrono::milliseconds pause = kSharedReadBackoff.first;
   std::optional<Error> problem;
   while (true) {
-    const std::uint64_t seen = index;
+    const std::uint64_t seen = pool_.index();
     const Deadline began = std::chrono::steady_clock::now();
-    Result<std::unique_ptr<Reader>> reader = borrow_reader();
+    Result<std::unique_ptr<Reader>> reader = pool_.borrow_reader();
     Result<QueryResponse> response =
         respond(read, seen, reader ? read_with(**reader, read.query, seen) : fail(reader));
     const Deadline ended = std::chrono::steady_clock::now();
-    read_times.record(read.query.sql, to_us(ended) - to_us(began));
+    read_times_.record(read.query.sql, to_us(ended) - to_us(began));
     const bool is_lost = !response && response.error().code == ErrorCode::node_unavailable;
-    if (reader && !is_lost) give_back(std::move(*reader));
+    if (reader && !is_lost) pool_.give_back(std::move(*reader));
     if (must_wait(response)) return read_later(pending);
     // There was no time for another attempt.
     if (!response && response.error().code == ErrorCode::statement_timeout && problem)
@@ -127,76 +128,75 @@ void SharedDatabase::Impl::read_alone(const std::shared_ptr<PendingRead>& pendin
       return read.answer(std::move(response));
     problem = std::move(response.error());
     // Others may have written more than is known here.
-    if (!is_lost) look_at_servers();
+    if (!is_lost) servers_.look();
     std::this_thread::sleep_for(pause);
     pause = kSharedReadBackoff.after(pause);
   }
 }
 
-void SharedDatabase::Impl::read_later(const std::shared_ptr<PendingRead>& read) {
+void SharedReads::read_later(const std::shared_ptr<PendingRead>& read) {
   if (read->is_answered) return;
   // Somebody else may still look at `read`.
   const auto again = std::make_shared<PendingRead>(
       read->query, read->deadline, read->min_index,
       GuaranteedCallback<QueryResponse>(
           [read](Result<QueryResponse> response) { read->answer(std::move(response)); }));
-  const std::lock_guard lock(reads_mutex);
-  long_reads.push_back(again);
-  if (long_readers >= options.sessions / 2) return;
-  ++long_readers;
-  readers.post([this] { read_next_long(); });
+  const MutexLock lock(mutex_);
+  long_reads_.push_back(again);
+  if (long_readers_ >= options_.sessions / 2) return;
+  ++long_readers_;
+  readers_.post([this] { read_next_long(); });
 }
 
-void SharedDatabase::Impl::read_next_long() {
+void SharedReads::read_next_long() {
   const TaskRunsToEnd unhurried;
-  std::unique_lock lock(reads_mutex);
-  if (!long_reads.empty()) {
-    const std::shared_ptr<PendingRead> next = std::move(long_reads.front());
-    long_reads.pop_front();
-    lock.unlock();
-    next->query.deadline =
-        std::min(next->deadline, std::chrono::steady_clock::now() + *options.limits.statement_time);
+  const MutexLock lock(mutex_);
+  if (!long_reads_.empty()) {
+    const std::shared_ptr<PendingRead> next = std::move(long_reads_.front());
+    long_reads_.pop_front();
+    const MutexUnlock unlocked(mutex_);
+    next->query.deadline = std::min(
+        next->deadline, std::chrono::steady_clock::now() + *options_.limits.statement_time);
     read_alone(next);
-    lock.lock();
   }
-  if (long_reads.empty())
-    --long_readers;
+  if (long_reads_.empty())
+    --long_readers_;
   else
-    readers.post([this] { read_next_long(); });
+    readers_.post([this] { read_next_long(); });
 }
 
-void SharedDatabase::Impl::read_together(const Reads& reads) {
-  const std::uint64_t seen = index;
-  std::int64_t began = readers.now_us();
-  auto reader = borrow_reader();
+void SharedReads::read_together(const Reads& reads) {
+  const std::uint64_t seen = pool_.index();
+  std::int64_t began = readers_.now_us();
+  auto reader = pool_.borrow_reader();
   if (!reader) {
     for (const auto& read : reads) submit(read);
     return;
   }
   std::vector<const Query*> queries;
   for (const auto& read : reads) queries.push_back(&read->query);
-  std::unique_lock lock(reads_mutex);
-  const auto place = shared_reads.emplace(shared_reads.end(), deadline_at(began), reads);
+  MutexLock lock(mutex_);
+  const auto place = shared_reads_.emplace(shared_reads_.end(), deadline_at(began), reads);
   lock.unlock();
   bool is_lost = false;
   (*reader)->query_all(queries, [&](std::size_t i, Result<QueryResult> result) {
-    const std::int64_t now = readers.now_us();
-    read_times.record(queries[i]->sql, now - std::exchange(began, now));
+    const std::int64_t now = readers_.now_us();
+    read_times_.record(queries[i]->sql, now - std::exchange(began, now));
     Result<QueryResponse> response = respond(*reads[i], seen, std::move(result));
     is_lost = is_lost || (!response && response.error().code == ErrorCode::node_unavailable);
     if (must_wait(response)) return read_later(reads[i]);
     may_change(response) ? submit(reads[i]) : reads[i]->answer(std::move(response));
   });
-  if (!is_lost) give_back(std::move(*reader));
-  lock.lock();
-  shared_reads.erase(place);
+  if (!is_lost) pool_.give_back(std::move(*reader));
+  const MutexLock again(mutex_);
+  shared_reads_.erase(place);
 }
 
-void SharedDatabase::Impl::pass_on_late_reads(Deadline now) {
+void SharedReads::pass_on_late_reads(Deadline now) {
   Reads late;
   {
-    const std::lock_guard lock(reads_mutex);
-    for (auto& [began, reads] : shared_reads) {
+    const MutexLock lock(mutex_);
+    for (auto& [began, reads] : shared_reads_) {
       if (now < began + kPatience) continue;
       const auto slow = std::ranges::find_if(reads, [](auto& read) { return !read->is_answered; });
       if (slow != reads.end()) late.insert(late.end(), slow + 1, reads.end());
@@ -206,11 +206,11 @@ void SharedDatabase::Impl::pass_on_late_reads(Deadline now) {
   for (auto& read : late) submit(std::move(read));
 }
 
-void SharedDatabase::Impl::end_expired_reads(Deadline now) {
+void SharedReads::end_expired_reads(Deadline now) {
   Reads expired;
   {
-    const std::lock_guard lock(reads_mutex);
-    for (auto* waiting : {&waiting_reads, &long_reads}) {
+    const MutexLock lock(mutex_);
+    for (auto* waiting : {&waiting_reads_, &long_reads_}) {
       std::erase_if(*waiting, [&](const auto& read) {
         if (read->deadline <= now) expired.push_back(read);
         return read->deadline <= now;
