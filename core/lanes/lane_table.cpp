@@ -1,26 +1,8 @@
 #include "core/lanes/lane_table.hpp"
 
-#include <algorithm>
 #include <utility>
 
-#include "base/util/error_reason.hpp"
-
 namespace quorate {
-namespace {
-
-// For this long, requests wait for a repair. Then they are told what is wrong.
-constexpr std::int64_t kAwaitRepairUs = 3'000'000;
-// A lane that has not closed by then is busy, and another one is asked.
-constexpr std::int64_t kCloseUs = 100'000;
-// While streams and transactions hold lanes open, there are up to this many times the usual places.
-constexpr std::size_t kMostPlacesFactor = 4;
-constexpr std::int64_t kBlockedQueueUs = 1'000'000;
-
-Error not_running(const NodeId& node) {
-  return database_not_open(node, "Node " + node + " is not running.");
-}
-
-}  // namespace
 
 LaneTable::LaneTable(const LaneServices& services)
     : services_(services),
@@ -30,6 +12,7 @@ LaneTable::LaneTable(const LaneServices& services)
 LaneTable::~LaneTable() = default;
 
 void LaneTable::adopt(LaneRole& role, OpenedLane opened) {
+  MutexLock lock(mutex_);
   const DatabaseId id = opened.record.info.id;
   LaneSlot& slot = slots_[id] = {.phase = Phase::open,
                                  .role = &role,
@@ -40,6 +23,7 @@ void LaneTable::adopt(LaneRole& role, OpenedLane opened) {
   running_.insert(id);
   if (opened.repairs()) note_lack(id, slot, opened.repair_reason);
   slot.complete(opened, services_);
+  lock.unlock();
   LaneOwner& owner = *this;
   slot.lane =
       std::make_unique<Lane>(services_, owner, *slot.runtime, std::move(opened), Position());
@@ -57,86 +41,57 @@ Result<LaneSlot*> LaneTable::slot_of(DatabaseId id) {
   return &slot;
 }
 
-std::optional<Error> LaneTable::refusal_of(DatabaseId id, const LaneSlot& slot,
-                                           bool is_client) const {
-  const NodeId& node = services_.node.id();
-  if (slot.is_dropped) return database_gone();
-  if (is_stopped_) return not_running(node);
-  if (is_client && slot.is_stalled())
-    return database_not_open(node, "The database of node " + node + " does not respond.");
-  const LackingDatabases::Lack* const lack = lacking_.find(id);
-  if (lack == nullptr || (!is_client && slot.phase == Phase::open)) return std::nullopt;
-  Error error = database_not_open(
-      node, "Node " + node + " has no usable copy of this database at the moment. " + lack->why);
-  if (lack->is_unusable || services_.node.now_us() - lack->since_us > kAwaitRepairUs)
-    error.reason = ErrorReason::none;
-  return error;
-}
-
 void LaneTable::visit(DatabaseId id, LaneSlot::Visitor visitor) {
-  Lock lock(mutex_);
+  MutexLock lock(mutex_);
   const Result<LaneSlot*> found = slot_of(id);
-  std::optional<Error> refusal = found ? refusal_of(id, **found, visitor.is_client) : found.error();
-  if (!refusal && visitors_ >= services_.node.limits().queue_transactions) {
-    refusal = {.code = ErrorCode::overloaded,
-               .message = "Too many requests wait for databases to be opened. Retry shortly."};
-  }
+  std::optional<Error> refusal =
+      found ? visitors_.refusal_of(id, **found, visitor.is_client) : found.error();
+  if (!refusal) refusal = visitors_.overload();
   if (refusal) {
     lock.unlock();
     return visitor.visit(fail(std::move(*refusal)));
   }
   LaneSlot& slot = **found;
-  touch(slot);
+  places_.touch(slot);
   if (slot.phase == Phase::open) {
     const OpenLane open{.lane = slot.lane.get(), .use = slot.runtime->use()};
     lock.unlock();
     return visitor.visit(open.lane);
   }
-  slot.visitors.push_back(std::move(visitor));
-  visited_.insert(id);
-  ++visitors_;
+  visitors_.add(id, slot, std::move(visitor));
   enqueue(id, slot);
 }
 
-void LaneTable::serve_visitors(Lock lock, DatabaseId id) {
-  const auto found = slots_.find(id);
-  if (found == slots_.end()) return;
-  LaneSlot& slot = found->second;
-  const bool is_open = slot.phase == Phase::open;
-  const SharedCount::Share use = is_open ? slot.runtime->use() : SharedCount::Share();
-  std::vector<std::pair<LaneVisit, Result<Lane*>>> served;
-  for (LaneSlot::Visitor& visitor : std::exchange(slot.visitors, {})) {
-    if (auto refusal = refusal_of(id, slot, visitor.is_client)) {
-      served.emplace_back(std::move(visitor.visit), fail(std::move(*refusal)));
-    } else if (is_open) {
-      served.emplace_back(std::move(visitor.visit), slot.lane.get());
-    } else if (visitor.deadline_us <= services_.node.now_us()) {
-      served.emplace_back(
-          std::move(visitor.visit),
-          fail(ErrorCode::deadline_exceeded, "The deadline passed before the database was open."));
-    } else {
-      slot.visitors.push_back(std::move(visitor));
-    }
-  }
-  visitors_ -= served.size();
-  if (slot.visitors.empty()) visited_.erase(id);
+void LaneTable::serve_visitors() {
+  MutexLock lock(mutex_);
+  const std::set<DatabaseId> visited = visitors_.visited();
   lock.unlock();
-  for (auto& [visit, lane] : served) visit(std::move(lane));
+  for (const DatabaseId id : visited) {
+    MutexLock again(mutex_);
+    LaneVisitors::Due due = take_due(id);
+    again.unlock();
+    due.serve();
+  }
+}
+
+LaneVisitors::Due LaneTable::take_due(DatabaseId id) {
+  const auto found = slots_.find(id);
+  return found == slots_.end() ? LaneVisitors::Due() : visitors_.take_due(id, found->second);
 }
 
 std::optional<OpenLane> LaneTable::find(DatabaseId id, bool is_for_client) {
-  const Lock lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto found = slots_.find(id);
   if (found == slots_.end() || found->second.phase != Phase::open) return std::nullopt;
   LaneSlot& slot = found->second;
-  if (refusal_of(id, slot, is_for_client)) return std::nullopt;
-  if (is_for_client) touch(slot);
+  if (visitors_.refusal_of(id, slot, is_for_client)) return std::nullopt;
+  if (is_for_client) places_.touch(slot);
   return OpenLane{.lane = slot.lane.get(), .use = slot.runtime->use()};
 }
 
 std::vector<OpenLane> LaneTable::all_open() const {
   std::vector<OpenLane> all;
-  const Lock lock(mutex_);
+  const MutexLock lock(mutex_);
   for (const DatabaseId id : running_) {
     const LaneSlot& slot = slots_.at(id);
     if (slot.phase == Phase::open)
@@ -147,7 +102,7 @@ std::vector<OpenLane> LaneTable::all_open() const {
 
 void LaneTable::give(Index before, LaneDelivery delivery) {
   const DatabaseId id = delivery.entry.database;
-  Lock lock(mutex_);
+  MutexLock lock(mutex_);
   const auto [found, is_new] = slots_.try_emplace(id);
   LaneSlot& slot = found->second;
   if (is_new) slot.given = before;
@@ -155,7 +110,7 @@ void LaneTable::give(Index before, LaneDelivery delivery) {
     slot.given = delivery.entry.index;
     return;
   }
-  touch(slot);
+  places_.touch(slot);
   if (slot.phase == Phase::open) {
     slot.given = delivery.entry.index;
     // The thread that this wakes may take the core, and every request needs the mutex.
@@ -168,23 +123,25 @@ void LaneTable::give(Index before, LaneDelivery delivery) {
 }
 
 void LaneTable::drop(DatabaseId id) {
-  Lock lock(mutex_);
+  MutexLock lock(mutex_);
   LaneSlot& slot = slots_[id];
   if (std::exchange(slot.is_dropped, true)) return;
   slot.drop_backlog();
   lacking_.remove(id);
   if (slot.phase == Phase::open) slot.lane->drop();
-  if (slot.phase == Phase::queued) std::erase(queue_, id);
+  if (slot.phase == Phase::queued) places_.leave_queue(id);
   if (slot.phase == Phase::closed || slot.phase == Phase::queued) {
     slot.phase = Phase::closing;
     services_.pool.post([this, id] { finish_closing(id); });
   }
-  serve_visitors(std::move(lock), id);
+  LaneVisitors::Due due = take_due(id);
+  lock.unlock();
+  due.serve();
 }
 
 // A lane that is not open asks the checkpoint itself once it is.
 void LaneTable::flush(DatabaseId id, Index through) {
-  const Lock lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto found = slots_.find(id);
   if (found == slots_.end() || lacking_.find(id) != nullptr) return;
   LaneSlot& slot = found->second;
@@ -192,7 +149,7 @@ void LaneTable::flush(DatabaseId id, Index through) {
 }
 
 void LaneTable::fetch(DatabaseId id, LackingDatabases::Lack lack) {
-  const Lock lock(mutex_);
+  const MutexLock lock(mutex_);
   if (!slot_of(id)) return;
   const std::int64_t now = services_.node.now_us();
   lack.since_us = now;
@@ -201,29 +158,30 @@ void LaneTable::fetch(DatabaseId id, LackingDatabases::Lack lack) {
 }
 
 bool LaneTable::lacks(DatabaseId id) const {
-  const Lock lock(mutex_);
+  const MutexLock lock(mutex_);
   return lacking_.find(id) != nullptr;
 }
 
 bool LaneTable::serves(DatabaseId id) const {
-  const Lock lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto found = slots_.find(id);
-  return found == slots_.end() ? services_.catalog.is_known() && services_.is_active && !is_stopped_
-                               : found->second.is_dropped || !refusal_of(id, found->second, true);
+  return found == slots_.end()
+             ? services_.catalog.is_known() && services_.is_active && !is_stopped_
+             : found->second.is_dropped || !visitors_.refusal_of(id, found->second, true);
 }
 
 std::size_t LaneTable::placed() const {
-  const Lock lock(mutex_);
-  return placed_.size();
+  const MutexLock lock(mutex_);
+  return places_.placed().size();
 }
 
 bool LaneTable::knows(DatabaseId id) const {
-  const Lock lock(mutex_);
+  const MutexLock lock(mutex_);
   return slots_.contains(id);
 }
 
 LaneShortfall LaneTable::shortfall() const {
-  const Lock lock(mutex_);
+  const MutexLock lock(mutex_);
   if (lacking_.all().empty()) return {};
   const auto& [id, lack] = *lacking_.all().rbegin();
   return {.lacking = lacking_.all().size(),
@@ -233,7 +191,7 @@ LaneShortfall LaneTable::shortfall() const {
 }
 
 std::optional<DatabaseId> LaneTable::disputed() const {
-  const Lock lock(mutex_);
+  const MutexLock lock(mutex_);
   for (const DatabaseId id : running_) {
     if (const auto& lane = slots_.at(id).lane; lane && lane->is_disputed()) return id;
   }
@@ -241,7 +199,7 @@ std::optional<DatabaseId> LaneTable::disputed() const {
 }
 
 std::optional<std::uint64_t> LaneTable::bytes_of(DatabaseId id) const {
-  const Lock lock(mutex_);
+  const MutexLock lock(mutex_);
   const auto found = slots_.find(id);
   if (found == slots_.end()) return std::nullopt;
   return found->second.lane ? found->second.lane->size_bytes() : found->second.bytes;
@@ -249,109 +207,43 @@ std::optional<std::uint64_t> LaneTable::bytes_of(DatabaseId id) const {
 
 // --- places ---
 
-void LaneTable::touch(LaneSlot& slot) const {
-  if (slot.never_closes) return;
-  slot.used_us = services_.node.now_us();
-  if (slot.asked_us && queue_.empty()) ask_to_close(slot, false);
-}
-
 void LaneTable::enqueue(DatabaseId id, LaneSlot& slot) {
   if (slot.phase != Phase::closed || is_stopped_) return;
   if (slot.never_closes) return open(id, slot);
-  if (queue_.empty()) moved_us_ = services_.node.now_us();
   slot.phase = Phase::queued;
-  queue_.push_back(id);
+  places_.enqueue(id);
   admit();
 }
 
-// A few more places than lanes that stay open let a database open while another one closes.
 void LaneTable::admit() {
-  constexpr std::size_t kLanesForSpare = 8;
-  const std::size_t usual = services_.node.limits().open_databases;
-  while (!is_stopped_ && !queue_.empty() &&
-         placed_.size() < usual + usual / kLanesForSpare + extra_places_) {
-    const DatabaseId id = queue_.front();
-    queue_.pop_front();
-    moved_us_ = services_.node.now_us();
-    LaneSlot& slot = slots_.at(id);
+  if (is_stopped_) return;
+  while (const std::optional<DatabaseId> id = places_.admit_next()) {
+    LaneSlot& slot = slots_.at(*id);
     slot.role = &role_;
-    open(id, slot);
-    if (slot.runtime) placed_.insert(id);
+    open(*id, slot);
+    if (slot.runtime) places_.take(*id);
   }
-  make_places();
-}
-
-// Asks those to close that have been unused for longest.
-void LaneTable::make_places() {
-  std::size_t staying = placed_.size() + queue_.size();
-  const std::size_t usual = services_.node.limits().open_databases;
-  if (staying <= usual || is_stopped_) return;
-  std::set<std::pair<std::int64_t, DatabaseId>> by_use;
-  for (const DatabaseId id : placed_) {
-    LaneSlot& slot = slots_.at(id);
-    if (slot.phase == Phase::closing || slot.asked_us) {
-      --staying;
-    } else if (slot.phase == Phase::open && lacking_.find(id) == nullptr) {
-      by_use.emplace(slot.used_us, id);
-    }
-  }
-  for (auto next = by_use.begin(); next != by_use.end() && staying > usual; ++next, --staying)
-    ask_to_close(slots_.at(next->second), true);
-}
-
-void LaneTable::ask_to_close(LaneSlot& slot, bool must_close) const {
-  if (slot.phase != Phase::open) return;
-  slot.asked_us = must_close ? std::optional(services_.node.now_us()) : std::nullopt;
-  slot.lane->ask_to_close(must_close);
-}
-
-void LaneTable::close_unused(std::int64_t now_us) {
-  for (const DatabaseId id : placed_) {
-    LaneSlot& slot = slots_.at(id);
-    if (slot.phase != Phase::open) continue;
-    if (slot.asked_us) {
-      if (now_us - *slot.asked_us < kCloseUs) continue;
-      ask_to_close(slot, false);
-      slot.used_us = now_us;
-    }
-    // A repair that gets nowhere makes way for others. Neither the write lock nor a snapshot is
-    // taken away.
-    const bool may_close = lacking_.find(id) != nullptr
-                               ? lacking_.has_due(now_us)
-                               : !slot.lane->busy_until_us() && !slot.lane->keeps_moments();
-    if (may_close && now_us - slot.used_us > to_us(services_.node.timing().close_after))
-      ask_to_close(slot, true);
-  }
-}
-
-void LaneTable::unblock(std::int64_t now_us) {
-  const std::size_t usual = services_.node.limits().open_databases;
-  if (queue_.empty()) extra_places_ = 0;
-  if (queue_.empty() || now_us - moved_us_ < kCloseUs) return;
-  extra_places_ = std::min(placed_.size() + queue_.size(), kMostPlacesFactor * usual) - usual;
-  if (now_us - moved_us_ < kBlockedQueueUs) return;
-  // The open lanes may be waiting for entries that are not delivered while these take the room.
-  for (const DatabaseId id : queue_) slots_.at(id).drop_backlog();
+  places_.make_room();
 }
 
 bool LaneTable::check_stalled(std::int64_t now_us) {
   bool is_stalled = false;
-  const Lock lock(mutex_);
-  for (const DatabaseId id : placed_) is_stalled |= slots_.at(id).runtime->watch().check(now_us);
+  const MutexLock lock(mutex_);
+  for (const DatabaseId id : places_.placed())
+    is_stalled |= slots_.at(id).runtime->watch().check(now_us);
   return is_stalled;
 }
 
 void LaneTable::maintain(std::int64_t now_us) {
   missing_.report_certain();
-  Lock lock(mutex_);
+  MutexLock lock(mutex_);
   if (is_stopped_) return;
-  close_unused(now_us);
-  unblock(now_us);
+  places_.close_unused(now_us);
+  places_.unblock(now_us);
   while (const auto id = lacking_.take_due(now_us)) enqueue(*id, slots_.at(*id));
   admit();
-  const std::set<DatabaseId> visited = visited_;
   lock.unlock();
-  for (const DatabaseId id : visited) serve_visitors(Lock(mutex_), id);
+  serve_visitors();
 }
 
 // --- the life of a lane ---
@@ -382,7 +274,7 @@ void LaneTable::on_opened(DatabaseId id, Result<OpenedLane> opened) {
     on_down(id, NodeState::failed, opened.error());
     return finish_closing(id);
   }
-  Lock lock(mutex_);
+  MutexLock lock(mutex_);
   LaneSlot& slot = slots_.at(id);
   const LackingDatabases::Lack* const lack = lacking_.find(id);
   const bool is_news =
@@ -408,7 +300,7 @@ void LaneTable::on_opened(DatabaseId id, Result<OpenedLane> opened) {
 
 void LaneTable::attach(DatabaseId id, std::unique_ptr<Lane> lane) {
   Lane& opened = *lane;
-  Lock lock(mutex_);
+  MutexLock lock(mutex_);
   LaneSlot& slot = slots_.at(id);
   slot.opener.reset();
   slot.lane = std::move(lane);
@@ -426,11 +318,13 @@ void LaneTable::attach(DatabaseId id, std::unique_ptr<Lane> lane) {
   std::vector<LaneDelivery> backlog = std::exchange(slot.backlog, {});
   lock.unlock();
   opened.start(given, std::move(backlog));
-  lock.lock();
+  MutexLock again(mutex_);
   while (const auto next = lacking_.take_due(services_.node.now_us()))
     enqueue(*next, slots_.at(*next));
-  make_places();
-  serve_visitors(std::move(lock), id);
+  if (!is_stopped_) places_.make_room();
+  LaneVisitors::Due due = take_due(id);
+  again.unlock();
+  due.serve();
 }
 
 void LaneTable::note_lack(DatabaseId id, LaneSlot& slot, std::string why) {
@@ -440,7 +334,7 @@ void LaneTable::note_lack(DatabaseId id, LaneSlot& slot, std::string why) {
 }
 
 bool LaneTable::retire(DatabaseId id, const std::function<bool()>& is_idle) {
-  const Lock lock(mutex_);
+  const MutexLock lock(mutex_);
   if (!is_idle()) return false;
   LaneSlot& slot = slots_.at(id);
   slot.phase = Phase::closing;
@@ -453,7 +347,7 @@ bool LaneTable::retire(DatabaseId id, const std::function<bool()>& is_idle) {
 }
 
 void LaneTable::on_down(DatabaseId id, NodeState state, const Error& why) {
-  Lock lock(mutex_);
+  MutexLock lock(mutex_);
   LaneSlot& slot = slots_.at(id);
   slot.phase = Phase::closing;
   if (slot.is_dropped) return;
@@ -462,7 +356,9 @@ void LaneTable::on_down(DatabaseId id, NodeState state, const Error& why) {
   if (state != NodeState::installing) note_lack(id, slot, why.message);
   const LackingDatabases::Lack* const lack = lacking_.find(id);
   const bool is_routine = state == NodeState::installing && lack != nullptr && lack->is_new;
-  serve_visitors(std::move(lock), id);
+  LaneVisitors::Due due = take_due(id);
+  lock.unlock();
+  due.serve();
   if (state == NodeState::installing) services_.store.mark_unusable(id, false);
   role.on_down(state, why, is_repeated);
   if (const auto record = services_.catalog.find(id); record && !is_routine)
@@ -470,7 +366,7 @@ void LaneTable::on_down(DatabaseId id, NodeState state, const Error& why) {
 }
 
 void LaneTable::on_unusable(DatabaseId id, const std::string& why) {
-  Lock lock(mutex_);
+  MutexLock lock(mutex_);
   const LackingDatabases::Lack* const lack = lacking_.find(id);
   if (lack == nullptr || lack->is_unusable) return;
   lacking_.add(id, {.why = why, .is_unusable = true});
@@ -483,7 +379,7 @@ void LaneTable::on_unusable(DatabaseId id, const std::string& why) {
 }
 
 void LaneTable::destroy(DatabaseId id) {
-  Lock lock(mutex_);
+  MutexLock lock(mutex_);
   LaneSlot& slot = slots_.at(id);
   std::unique_ptr<Lane> lane = std::move(slot.lane);
   slot.bytes = lane->size_bytes();
@@ -495,20 +391,20 @@ void LaneTable::destroy(DatabaseId id) {
 }
 
 void LaneTable::finish_closing(DatabaseId id) {
-  Lock lock(mutex_);
+  MutexLock lock(mutex_);
   LaneSlot& slot = slots_.at(id);
   slot.opener.reset();
   // This runs on its strand.
   const std::shared_ptr<LaneRuntime> runtime = std::move(slot.runtime);
   slot.asked_us.reset();
-  placed_.erase(id);
+  places_.release(id);
   running_.erase(id);
   if (slot.is_dropped) {
     admit();
     lock.unlock();
     // What cannot be removed now is removed when the node starts again.
     [[maybe_unused]] const Result<void> removed = services_.store.remove(id);
-    lock.lock();
+    const MutexLock again(mutex_);
     slots_.erase(id);
     return;
   }
@@ -523,18 +419,14 @@ void LaneTable::finish_closing(DatabaseId id) {
 }
 
 void LaneTable::stop() {
-  const std::vector<OpenLane> open = [this] {
-    Lock lock(mutex_);
-    is_stopped_ = true;
-    for (const DatabaseId id : running_) slots_.at(id).runtime->stop();
-    lock.unlock();
-    return all_open();
-  }();
-  for (const OpenLane& lane : open) lane->stop();
-  Lock lock(mutex_);
-  const std::set<DatabaseId> visited = visited_;
+  MutexLock lock(mutex_);
+  is_stopped_ = true;
+  visitors_.stop();
+  for (const DatabaseId id : running_) slots_.at(id).runtime->stop();
   lock.unlock();
-  for (const DatabaseId id : visited) serve_visitors(Lock(mutex_), id);
+  const std::vector<OpenLane> open = all_open();
+  for (const OpenLane& lane : open) lane->stop();
+  serve_visitors();
 }
 
 }  // namespace quorate

@@ -4,12 +4,12 @@
 // Threads: any; no member blocks. Lanes are opened and destroyed on their strands.
 #pragma once
 
-#include <deque>
-#include <mutex>
+#include <map>
 #include <set>
 
-#include "core/lanes/lacking_databases.hpp"
-#include "core/lanes/lane_slot.hpp"
+#include "base/util/checked_mutex.hpp"
+#include "core/lanes/lane_places.hpp"
+#include "core/lanes/lane_visitors.hpp"
 #include "core/lanes/missing_copies.hpp"
 
 namespace quorate {
@@ -82,7 +82,6 @@ class LaneTable final : private LaneOwner {
 
  private:
   using Phase = LaneSlot::Phase;
-  using Lock = std::unique_lock<std::mutex>;
 
   bool retire(DatabaseId id, const std::function<bool()>& is_idle) override;
   void on_down(DatabaseId id, NodeState state, const Error& why) override;
@@ -91,43 +90,28 @@ class LaneTable final : private LaneOwner {
   void on_opened(DatabaseId id, Result<OpenedLane> opened);
   void attach(DatabaseId id, std::unique_ptr<Lane> lane);
   void finish_closing(DatabaseId id);
+  // Calls the visitors that need wait no longer.
+  void serve_visitors() EXCLUDES(mutex_);
 
-  // These require the mutex.
-  Result<LaneSlot*> slot_of(DatabaseId id);
-  std::optional<Error> refusal_of(DatabaseId id, const LaneSlot& slot, bool is_client) const;
-  void note_lack(DatabaseId id, LaneSlot& slot, std::string why);
-  void touch(LaneSlot& slot) const;
-  void enqueue(DatabaseId id, LaneSlot& slot);
-  void admit();
-  void open(DatabaseId id, LaneSlot& slot);
-  void make_places();
-  void ask_to_close(LaneSlot& slot, bool must_close) const;
-  void close_unused(std::int64_t now_us);
-  void unblock(std::int64_t now_us);
-  // Releases the mutex, and calls the slot's visitors with its lane or their refusal. Those that
-  // have to wait longer stay.
-  void serve_visitors(Lock lock, DatabaseId id);
+  Result<LaneSlot*> slot_of(DatabaseId id) REQUIRES(mutex_);
+  LaneVisitors::Due take_due(DatabaseId id) REQUIRES(mutex_);
+  void note_lack(DatabaseId id, LaneSlot& slot, std::string why) REQUIRES(mutex_);
+  void enqueue(DatabaseId id, LaneSlot& slot) REQUIRES(mutex_);
+  void admit() REQUIRES(mutex_);
+  void open(DatabaseId id, LaneSlot& slot) REQUIRES(mutex_);
 
   const LaneServices& services_;
   LaneRole role_;
   MissingCopies missing_{services_};
-  // Guards everything below. Locks of the services may be taken under it.
-  mutable std::mutex mutex_;
-  std::map<DatabaseId, LaneSlot> slots_;
-  // The slots that have a runtime, and those of them that take a place.
-  std::set<DatabaseId> running_;
-  std::set<DatabaseId> placed_;
-  // Those that wait for a place.
-  std::deque<DatabaseId> queue_;
-  // The slots that have visitors, and how many there are.
-  std::set<DatabaseId> visited_;
-  std::size_t visitors_ = 0;
-  LackingDatabases lacking_;
-  // Places beyond the usual ones, while lanes cannot be closed.
-  std::size_t extra_places_ = 0;
-  // When the queue has last moved, or was empty.
-  std::int64_t moved_us_ = 0;
-  bool is_stopped_ = false;
+  // Locks of the services may be taken under it.
+  mutable Mutex mutex_;
+  std::map<DatabaseId, LaneSlot> slots_ GUARDED_BY(mutex_);
+  // The slots that have a runtime.
+  std::set<DatabaseId> running_ GUARDED_BY(mutex_);
+  LackingDatabases lacking_ GUARDED_BY(mutex_);
+  LanePlaces places_ GUARDED_BY(mutex_){services_.node, slots_, lacking_};
+  LaneVisitors visitors_ GUARDED_BY(mutex_){services_.node, lacking_};
+  bool is_stopped_ GUARDED_BY(mutex_) = false;
 };
 
 }  // namespace quorate
