@@ -40,7 +40,7 @@ if(QUORATE_SANITIZE)
 endif()
 compile_together(quorate_server
   HOT "http|json|rows"
-  WARM "backup|diff|history|http/session_web_socket|libsql|scripts|telemetry"
+  WARM "backup|diff|history|http/web_socket_session|libsql|scripts|telemetry"
   COLD "api/(admin|pages)|backup/stores|cluster|door|health|history/(undo|webhooks)|joining|settings")
 precompile_headers(quorate_server <boost/asio/co_spawn.hpp> <boost/asio/steady_timer.hpp> <base/json/json_tree.hpp>
                    <core/node/node.hpp> <server/api/handler_tools.hpp> <spdlog/spdlog.h>)

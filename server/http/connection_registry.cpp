@@ -16,7 +16,7 @@ constexpr std::size_t kLookedAt = 64;
 constexpr std::chrono::milliseconds kShortWhile{500};
 // Added to the idle time, so that for those that have just begun something, too, it matters how
 // many they are.
-constexpr std::chrono::seconds kHeadStart = 2 * Session::kMidRequest;
+constexpr std::chrono::seconds kHeadStart = 2 * ClientConnection::kMidRequest;
 
 }  // namespace
 
@@ -30,7 +30,7 @@ ConnectionRegistry::Admission ConnectionRegistry::add(const std::shared_ptr<Sess
   if (!closed) {
     const std::shared_ptr<Session> dominant = find_of_dominant();
     if (extras_.size() == kMaxExtraConnections) {
-      if (dominant) closed = find_extra_to_close(dominant->tenant());
+      if (dominant) closed = find_extra_to_close(dominant->connection().tenant());
       if (!closed) return Admission::close;
       std::erase(extras_, closed);
     }
@@ -57,14 +57,16 @@ bool ConnectionRegistry::may_serve(const std::shared_ptr<Session>& extra) {
     return true;
   }
   const std::shared_ptr<Session> dominant = find_of_dominant();
-  return dominant && dominant->tenant() != extra->tenant();
+  return dominant && dominant->connection().tenant() != extra->connection().tenant();
 }
 
 void ConnectionRegistry::trade_places(const std::shared_ptr<Session>& extra) {
   const std::lock_guard lock(mutex_);
   const auto place = std::ranges::find(extras_, extra);
   const std::shared_ptr<Session> dominant = find_of_dominant();
-  if (place == extras_.end() || !dominant || dominant->tenant() == extra->tenant()) return;
+  if (place == extras_.end() || !dominant ||
+      dominant->connection().tenant() == extra->connection().tenant())
+    return;
   erase(dominant);
   insert(extra);
   *place = dominant;
@@ -73,7 +75,7 @@ void ConnectionRegistry::trade_places(const std::shared_ptr<Session>& extra) {
 
 void ConnectionRegistry::insert(const std::shared_ptr<Session>& session) {
   session->set_extra(false);
-  std::int64_t& from_network = networks_[session->network()];
+  std::int64_t& from_network = networks_[session->connection().network()];
   ++from_network;
   places_.emplace(session, entries_.size());
   entries_.push_back({.session = session, .from_network = &from_network});
@@ -83,7 +85,7 @@ void ConnectionRegistry::erase(const std::shared_ptr<Session>& session) {
   const auto found = places_.find(session);
   if (found == places_.end()) return;
   const std::size_t place = found->second;
-  if (--*entries_[place].from_network == 0) networks_.erase(session->network());
+  if (--*entries_[place].from_network == 0) networks_.erase(session->connection().network());
   // The last one takes its place.
   places_[entries_.back().session] = place;
   entries_[place] = std::move(entries_.back());
@@ -93,19 +95,20 @@ void ConnectionRegistry::erase(const std::shared_ptr<Session>& session) {
 
 std::shared_ptr<Session> ConnectionRegistry::find_idle(const std::shared_ptr<Session>& newcomer) {
   std::shared_ptr<Session> chosen;
-  const std::int64_t own = networks_[newcomer->network()];
+  const std::int64_t own = networks_[newcomer->connection().network()];
   const std::size_t first = random_number() % entries_.size();
   const auto now = std::chrono::steady_clock::now();
   std::chrono::nanoseconds most{0};
   for (std::size_t i = 0; i < std::min(kLookedAt, entries_.size()); ++i) {
     const auto& [session, from_network] = entries_[(first + i) % entries_.size()];
-    const auto idle = session->idle_since();
+    const auto idle = session->connection().idle_since();
     // Whoever has many may not cut off the request of one who has few, and whoever has a quarter
     // of all may only replace their own.
-    const bool is_modest = !session->is_in_request() && own <= std::ssize(entries_) / 4;
+    const bool is_modest =
+        !session->connection().is_in_request() && own <= std::ssize(entries_) / 4;
     const bool may_close =
         *from_network > own || (idle < now - kShortWhile && (is_modest || *from_network == own));
-    if (idle == Session::kServed || !may_close || session == newcomer) continue;
+    if (idle == ClientConnection::kServed || !may_close || session == newcomer) continue;
     const std::chrono::nanoseconds weight = *from_network * (now - idle + kHeadStart);
     if (weight <= most) continue;
     most = weight;
@@ -123,7 +126,7 @@ std::shared_ptr<Session> ConnectionRegistry::find_of_dominant() const {
   std::shared_ptr<Session> chosen;
   for (std::size_t i = 0; i < samples; ++i) {
     const Entry& entry = entries_[(first + i * entries_.size() / samples) % entries_.size()];
-    const Tenant tenant = entry.session->tenant();
+    const Tenant tenant = entry.session->connection().tenant();
     if (tenant == kNoTenant || ++counts[tenant] <= most) continue;
     ++most;
     chosen = entry.session;
@@ -133,10 +136,11 @@ std::shared_ptr<Session> ConnectionRegistry::find_of_dominant() const {
 
 // Only the dominant database may lose a request that is being served.
 std::shared_ptr<Session> ConnectionRegistry::find_extra_to_close(Tenant dominant) const {
-  std::pair least(true, Session::kServed);
+  std::pair least(true, ClientConnection::kServed);
   std::shared_ptr<Session> chosen;
   for (const std::shared_ptr<Session>& extra : extras_) {
-    const std::pair worth(extra->tenant() != dominant, extra->idle_since());
+    const std::pair worth(extra->connection().tenant() != dominant,
+                          extra->connection().idle_since());
     if (worth >= least) continue;
     least = worth;
     chosen = extra;

@@ -27,7 +27,7 @@ class ConnectionRegistry {
   // Registers a new connection, unless it is to be closed. May close another one to make room.
   Admission add(const std::shared_ptr<Session>& session);
   void remove(const std::shared_ptr<Session>& session);
-  // Whether this extra connection may serve a request of its Session::tenant().
+  // Whether this extra connection may serve a request of its ClientConnection::tenant().
   bool may_serve(const std::shared_ptr<Session>& extra);
   // Gives this extra connection the place of one of the dominant database, which becomes extra.
   void trade_places(const std::shared_ptr<Session>& extra);

@@ -1,4 +1,5 @@
-// A connection that has become a WebSocket (RFC 6455).
+#include "server/http/web_socket_session.hpp"
+
 #include <algorithm>
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/async_result.hpp>
@@ -11,7 +12,6 @@
 #include <utility>
 
 #include "server/http/message_channel.hpp"
-#include "server/http/session.hpp"
 #include "server/http/strand_signal.hpp"
 
 namespace quorate {
@@ -34,20 +34,34 @@ constexpr std::chrono::seconds kChannelLookTime{1};
 // How long a client may take to confirm the end, or stop reading while others need the memory.
 constexpr std::chrono::seconds kChannelPatience{2};
 
-}  // namespace
+using WireOutcome = ClientConnection::Transfer;
 
-// The session's socket as Beast wants it, with or without TLS.
-class Session::Wire {
+asio::awaitable<WireOutcome> read_wire(ClientConnection& connection, asio::mutable_buffer buffer) {
+  boost::beast::flat_buffer& input = connection.input();
+  if (input.size() == 0) co_return co_await connection.read_some(buffer);
+  // Sent before the handshake was answered.
+  const std::size_t size = asio::buffer_copy(buffer, input.cdata());
+  input.consume(size);
+  co_return WireOutcome({}, size);
+}
+
+asio::awaitable<WireOutcome> write_wire(ClientConnection& connection, asio::const_buffer buffer) {
+  if (buffer.size() == 0) co_return WireOutcome();
+  co_return co_await connection.write_some(buffer);
+}
+
+// The connection as Beast wants it, with or without TLS.
+class SocketWire {
  public:
   using executor_type = ConnectionSocket::executor_type;
 
-  explicit Wire(Session& session) : session_(session) {}
-  executor_type get_executor() { return session_.socket_.get_executor(); }
+  explicit SocketWire(ClientConnection& connection) : connection_(connection) {}
+  executor_type get_executor() { return connection_.strand(); }
 
   template <typename Buffers, typename Token>
   auto async_read_some(const Buffers& buffers, Token&& token) {
     const asio::mutable_buffer first = *asio::buffer_sequence_begin(buffers);
-    return start(session_.read_wire(first), std::forward<Token>(token));
+    return start(read_wire(connection_, first), std::forward<Token>(token));
   }
 
   template <typename Buffers, typename Token>
@@ -56,28 +70,25 @@ class Session::Wire {
     if (const std::size_t size = asio::buffer_size(buffers); size <= kJoinedFrameBytes) {
       joined_.resize(size);
       asio::buffer_copy(asio::buffer(joined_), buffers);
-      return start(session_.write_wire(asio::buffer(joined_)), std::forward<Token>(token));
+      return start(write_wire(connection_, asio::buffer(joined_)), std::forward<Token>(token));
     }
     auto buffer = asio::buffer_sequence_begin(buffers);
     while (asio::const_buffer(*buffer).size() == 0) ++buffer;
-    return start(session_.write_wire(*buffer), std::forward<Token>(token));
+    return start(write_wire(connection_, *buffer), std::forward<Token>(token));
   }
 
   // Grows for as long as the client takes what is sent.
   std::uint64_t writes() const { return writes_; }
 
   // Beast calls these to end a connection.
-  void close() {
-    boost::system::error_code ignored;
-    session_.socket_.close(ignored);
-  }
-  friend void beast_close_socket(Wire& wire) { wire.close(); }
-  friend void teardown(boost::beast::role_type, Wire& wire, boost::system::error_code& code) {
+  void close() { connection_.close_socket(); }
+  friend void beast_close_socket(SocketWire& wire) { wire.close(); }
+  friend void teardown(boost::beast::role_type, SocketWire& wire, boost::system::error_code& code) {
     wire.close();
     code = {};
   }
   template <typename Handler>
-  friend void async_teardown(boost::beast::role_type, Wire& wire, Handler&& handler) {
+  friend void async_teardown(boost::beast::role_type, SocketWire& wire, Handler&& handler) {
     wire.close();
     asio::post(wire.get_executor(), [handler = std::forward<Handler>(handler)]() mutable {
       std::move(handler)(boost::system::error_code());
@@ -98,43 +109,25 @@ class Session::Wire {
         token, std::move(work));
   }
 
-  Session& session_;
+  ClientConnection& connection_;
   // Beast begins a write only after the one before it has ended.
   std::string joined_;
   std::uint64_t writes_ = 0;
 };
 
-asio::awaitable<Session::WireOutcome> Session::read_wire(asio::mutable_buffer buffer) {
-  // Sent before the handshake was answered.
-  if (input_.size() != 0) {
-    const std::size_t size = asio::buffer_copy(buffer, input_.cdata());
-    input_.consume(size);
-    co_return WireOutcome({}, size);
-  }
-  if (tls_) co_return co_await tls_->read_some(buffer);
-  co_return co_await socket_.async_read_some(buffer, kNoThrow);
-}
-
-asio::awaitable<Session::WireOutcome> Session::write_wire(asio::const_buffer buffer) {
-  if (buffer.size() == 0) co_return WireOutcome();
-  if (tls_) co_return co_await tls_->async_write_some(buffer);
-  co_return co_await socket_.async_write_some(buffer, kNoThrow);
-}
-
 // The client's messages as the lines of a body.
-class Session::Messages final : public BodySource {
+class MessageLines final : public BodySource {
  public:
-  Messages(Session& session, websocket::stream<Wire>& socket)
-      : session_(session), socket_(socket) {}
+  MessageLines(ClientConnection& connection, websocket::stream<SocketWire>& socket)
+      : connection_(connection), socket_(socket) {}
 
   asio::awaitable<Result<std::string>> next() override {
     std::string message;
     auto buffer = asio::dynamic_buffer(message);
     // The server may stop while this waits. Beast knows how long the client may be silent.
-    session_.phase_ = Phase::body;
-    session_.deadline_ = TimePoint::max();
+    connection_.enter(ClientConnection::Phase::body, ClientConnection::TimePoint::max());
     const auto [code, size] = co_await socket_.async_read(buffer, kNoThrow);
-    session_.enter(Phase::working);
+    connection_.enter(ClientConnection::Phase::working);
     if (code == websocket::error::closed) co_return std::string();
     if (code)
       co_return fail(ErrorCode::malformed_request, "No message arrived: " + code.message() + ".");
@@ -143,29 +136,33 @@ class Session::Messages final : public BodySource {
     if (message.find_first_not_of(" \t\r") == std::string::npos) message = "null";
     co_return message + "\n";
   }
-  bool is_ready() override { return session_.has_input(); }
-  void end_on_stop() override { session_.ends_on_stop_ = true; }
+  bool is_ready() override { return connection_.has_input(); }
+  void end_on_stop() override { connection_.end_on_stop(); }
 
  private:
-  Session& session_;
-  websocket::stream<Wire>& socket_;
+  ClientConnection& connection_;
+  websocket::stream<SocketWire>& socket_;
 };
 
-// The session's timer would cancel reading and writing alike, so look() checks the deadlines.
-class Session::Channel final : public MessageChannel {
+// The connection's timer would cancel reading and writing alike, so look() checks the deadlines.
+class SocketChannel final : public MessageChannel {
  public:
-  Channel(Session& session, websocket::stream<Wire>& socket) : session_(session), socket_(socket) {
-    session_.channel_ = this;
+  using TimePoint = ClientConnection::TimePoint;
+
+  SocketChannel(ClientConnection& connection, websocket::stream<SocketWire>& socket,
+                std::uint64_t& sent_bytes)
+      : connection_(connection), socket_(socket), sent_bytes_(sent_bytes) {
+    connection_.set_look([this] { look(); });
     socket_.auto_fragment(false);
     set_working(false);
   }
-  ~Channel() override { session_.channel_ = nullptr; }
-  Channel(const Channel&) = delete;
-  Channel& operator=(const Channel&) = delete;
+  ~SocketChannel() override { connection_.set_look(nullptr); }
+  SocketChannel(const SocketChannel&) = delete;
+  SocketChannel& operator=(const SocketChannel&) = delete;
 
   asio::awaitable<std::expected<Message, CloseReason>> receive(std::size_t max_bytes,
                                                                TimePoint deadline) override {
-    Message message{.text = {}, .memory = MemoryShare(session_.context_.body_budget)};
+    Message message{.text = {}, .memory = MemoryShare(connection_.context().body_budget)};
     auto buffer = asio::dynamic_buffer(message.text);
     socket_.read_message_max(max_bytes);
     receive_by_ = deadline;
@@ -179,7 +176,7 @@ class Session::Channel final : public MessageChannel {
         co_return std::unexpected(CloseReason{
             CloseCode::try_again_later, "Other requests take up the memory. Retry after 1 s."});
       }
-      receive_by_ = std::min(receive_by_, now() + session_.context_.options.timeouts.body);
+      receive_by_ = std::min(receive_by_, now() + connection_.context().options.timeouts.body);
     } while (!socket_.is_message_done());
     receive_by_ = TimePoint::max();
     co_return message;
@@ -190,7 +187,7 @@ class Session::Channel final : public MessageChannel {
     bool is_sent = false;
     if (socket_.is_open()) {
       const auto [code, size] = co_await socket_.async_write(asio::buffer(text), kNoThrow);
-      session_.sent_bytes_ += size;
+      sent_bytes_ += size;
       is_sent = !code;
     }
     end_sending();
@@ -214,24 +211,22 @@ class Session::Channel final : public MessageChannel {
 
   void on_stop(std::function<void()> stop) override {
     stop_ = std::move(stop);
-    session_.look_at_channel();
+    look();
   }
 
-  void set_working(bool is_working) override {
-    session_.is_in_request_ = is_working;
-    session_.idle_since_ = is_working ? kServed : now();
-  }
+  void set_working(bool is_working) override { connection_.set_working(is_working); }
 
   void look() {
-    if (session_.must_end() && stop_) std::exchange(stop_, nullptr)();
+    if (connection_.must_end() && stop_) std::exchange(stop_, nullptr)();
     const std::uint64_t writes = socket_.next_layer().writes();
     if (std::exchange(writes_, writes) != writes || senders_.empty()) taken_at_ = now();
     const auto stalled = now() - taken_at_;
     const bool is_in_the_way =
         stalled >= kChannelPatience && result_memory().was_short(kChannelPatience);
-    if (is_in_the_way || stalled >= session_.context_.options.timeouts.stream_write ||
+    if (is_in_the_way || stalled >= connection_.context().options.timeouts.stream_write ||
         now() >= std::min(receive_by_, close_by_))
       socket_.next_layer().close();
+    connection_.expire_at(now() + kChannelLookTime);
   }
 
  private:
@@ -247,32 +242,31 @@ class Session::Channel final : public MessageChannel {
     if (!senders_.empty()) senders_.front().notify();
   }
 
-  Session& session_;
-  websocket::stream<Wire>& socket_;
+  ClientConnection& connection_;
+  websocket::stream<SocketWire>& socket_;
+  std::uint64_t& sent_bytes_;
   std::function<void()> stop_;
   // The first is sending, and the others wait.
   std::list<StrandSignal> senders_;
   TimePoint receive_by_ = TimePoint::max();
   TimePoint close_by_ = TimePoint::max();
-  // What Wire::writes() was at the last look, and when the client last kept up.
+  // What SocketWire::writes() was at the last look, and when the client last kept up.
   std::uint64_t writes_ = 0;
   TimePoint taken_at_ = now();
 };
 
-void Session::look_at_channel() {
-  channel_->look();
-  expire_at(std::chrono::steady_clock::now() + kChannelLookTime);
-}
+}  // namespace
 
-asio::awaitable<bool> Session::serve_web_socket(const HttpResponse& response) {
-  http::request<http::empty_body> handshake(http::verb::get, request_.target, 11);
+asio::awaitable<bool> serve_web_socket(ClientConnection& connection, const HttpRequest& request,
+                                       const HttpResponse& response, std::uint64_t& sent_bytes) {
+  http::request<http::empty_body> handshake(http::verb::get, request.target, 11);
   for (const char* name :
        {"Host", "Connection", "Upgrade", "Sec-WebSocket-Key", "Sec-WebSocket-Version"}) {
-    const std::string_view value = request_.headers.find(name);
+    const std::string_view value = request.headers.find(name);
     handshake.set(name, boost::beast::string_view(value.data(), value.size()));
   }
-  enter(Phase::working);
-  websocket::stream<Wire> socket(*this);
+  connection.enter(ClientConnection::Phase::working);
+  websocket::stream<SocketWire> socket(connection);
   socket.read_message_max(kMaxMessageBytes);
   // It asks clients that are silent whether they are still there.
   socket.set_option(websocket::stream_base::timeout::suggested(boost::beast::role_type::server));
@@ -284,12 +278,11 @@ asio::awaitable<bool> Session::serve_web_socket(const HttpResponse& response) {
   const auto [accepted] = co_await socket.async_accept(handshake, kNoThrow);
   if (accepted) co_return false;
   if (response.conversation) {
-    sent_bytes_ = 0;
-    Channel channel(*this, socket);
-    co_await response.conversation(channel, context_.application);
+    SocketChannel channel(connection, socket, sent_bytes);
+    co_await response.conversation(channel, connection.context().application);
     co_return true;
   }
-  Messages messages(*this, socket);
+  MessageLines messages(connection, socket);
   const std::unique_ptr<BodyStream> stream = response.web_socket(messages);
   for (auto then = BodyStream::Progress::more; then == BodyStream::Progress::more;) {
     std::string lines;
@@ -299,7 +292,7 @@ asio::awaitable<bool> Session::serve_web_socket(const HttpResponse& response) {
       const auto [code, size] =
           co_await socket.async_write(asio::buffer(line.data(), line.size()), kNoThrow);
       if (code) co_return false;
-      sent_bytes_ += size;
+      sent_bytes += size;
       rest.remove_prefix(std::min(rest.size(), line.size() + 1));
     }
     if (then == BodyStream::Progress::cut) {
