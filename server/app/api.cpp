@@ -2,8 +2,6 @@
 
 #include <spdlog/spdlog.h>
 
-#include <algorithm>
-#include <boost/asio/ip/address.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <exception>
@@ -13,15 +11,16 @@
 #include "base/json/json_writer.hpp"
 #include "core/cluster/database_info.hpp"
 #include "core/runtime/contention.hpp"
-#include "protocol/volumes/volume_step.hpp"
 #include "server/api/router.hpp"
 #include "server/api/web_socket_upgrade.hpp"
 #include "server/app/commit_login.hpp"
 #include "server/app/database_address.hpp"
+#include "server/app/missing_route.hpp"
 #include "server/app/page_origin.hpp"
+#include "server/app/request_body.hpp"
 #include "server/app/request_log.hpp"
+#include "server/app/request_sender.hpp"
 #include "server/app/request_span.hpp"
-#include "server/http/accepted_media.hpp"
 #include "server/http/request_id.hpp"
 #include "server/joining/node_gate.hpp"
 #include "server/libsql/libsql_replicas.hpp"
@@ -29,127 +28,6 @@
 namespace quorate {
 
 namespace {
-
-constexpr std::string_view kJson = "application/json";
-constexpr std::string_view kMergePatch = "application/merge-patch+json";
-constexpr std::string_view kOctets = "application/octet-stream";
-constexpr std::string_view kSql = "application/sql";
-constexpr std::string_view kLines = "application/x-ndjson";
-// Path that a node requests if it was given another node's client port by mistake
-// (server/peer/peer_handshake.hpp).
-constexpr std::string_view kPeerPath = "/v1/peer";
-
-// Returns the address in its usual form, without the port that some proxies add; empty if it is
-// none.
-std::string plain_address(std::string text) {
-  if (text.starts_with('['))
-    text = text.substr(1, text.find(']') - 1);
-  else if (std::ranges::count(text, ':') == 1)
-    text.resize(text.find(':'));
-  boost::system::error_code error;
-  const auto address = boost::asio::ip::make_address(text, error);
-  if (error) return "";
-  if (address.is_v6() && address.to_v6().is_v4_mapped())
-    return boost::asio::ip::make_address_v4(boost::asio::ip::v4_mapped, address.to_v6())
-        .to_string();
-  return address.to_string();
-}
-
-// Returns the client's address. Each proxy appends the address that it was called from, so the last
-// one that is no trusted proxy's is the first that can be believed.
-std::string client_of(const HttpRequest& request, const std::vector<std::string>& proxies) {
-  const auto is_trusted = [&proxies](const std::string& address) {
-    return std::ranges::find(proxies, address) != proxies.end();
-  };
-  std::string client = request.peer;
-  std::string chain = is_trusted(client) ? request.headers.joined("X-Forwarded-For") : "";
-  while (is_trusted(client) && !chain.empty()) {
-    const std::size_t comma = chain.rfind(',');
-    std::string last = comma == std::string::npos ? chain : chain.substr(comma + 1);
-    std::erase(last, ' ');
-    last = plain_address(std::move(last));
-    if (last.empty()) break;
-    client = std::move(last);
-    chain.resize(comma == std::string::npos ? 0 : comma);
-  }
-  return client;
-}
-
-// Checks the body of a request for this route before it is parsed as JSON. Returns nullopt if it is
-// fine.
-std::optional<HttpResponse> check_body(const Route& route, const HttpRequest& request) {
-  const std::string& request_id = request.context.id;
-  const bool may_be_file = route.body == RouteBody::json_or_file;
-  const bool is_optional =
-      route.body == RouteBody::optional_json || (may_be_file && request.upload == nullptr);
-  if (route.body == RouteBody::none || (is_optional && request.body.empty())) {
-    if (request.body.empty()) return std::nullopt;
-    return problem_response(
-        Error{.code = ErrorCode::malformed_request, .message = "This request takes no body."},
-        request_id);
-  }
-  if (!request.headers.find("Content-Encoding").empty()) {
-    return problem_response(HttpProblem::unsupported_media_type,
-                            "A Content-Encoding is not supported.", request_id);
-  }
-  const std::string_view content_type = request.headers.find("Content-Type");
-  // Many clients of libSQL do not name it, or call it text. Web pages of others could do the same,
-  // to write without being asked for their origin first, but then the browser names that.
-  const bool is_libsql = route.body == RouteBody::libsql;
-  if (request.upload != nullptr && (may_be_file || route.body == RouteBody::json_or_ndjson))
-    return std::nullopt;
-  const bool is_json = is_libsql || route.body == RouteBody::json ||
-                       route.body == RouteBody::json_or_ndjson || is_optional;
-  const bool is_vague = request.headers.count("Content-Type") == 0 ||
-                        (is_libsql && is_media_type("text/plain", content_type));
-  if (is_json && is_vague && request.headers.count("Origin") == 0) return std::nullopt;
-  if (route.body == RouteBody::file || route.body == RouteBody::bytes) {
-    if (is_media_type(kOctets, content_type)) return std::nullopt;
-    return problem_response(HttpProblem::unsupported_media_type,
-                            "The Content-Type must be application/octet-stream.", request_id);
-  }
-  // Some generated clients can send only JSON and files.
-  const bool is_file = names_media_type(kOctets, content_type);
-  if (route.body == RouteBody::ndjson) {
-    if (is_file && request.find_query("format") != nullptr) return std::nullopt;
-    if (names_media_type(kLines, content_type) || names_media_type("text/csv", content_type))
-      return std::nullopt;
-    return problem_response(HttpProblem::unsupported_media_type,
-                            "The Content-Type must be application/x-ndjson or text/csv. A file "
-                            "(application/octet-stream) requires the query parameter format.",
-                            request_id);
-  }
-  if (route.body == RouteBody::sql) {
-    if (is_file || names_media_type(kSql, content_type)) return std::nullopt;
-    return problem_response(HttpProblem::unsupported_media_type,
-                            "The Content-Type must be application/sql.", request_id);
-  }
-  const bool takes_patch = route.body == RouteBody::merge_patch;
-  if (is_media_type(kJson, content_type) ||
-      (takes_patch && is_media_type(kMergePatch, content_type)))
-    return std::nullopt;
-  if (may_be_file) {
-    return problem_response(
-        HttpProblem::unsupported_media_type,
-        "The Content-Type must be application/json, or application/octet-stream for a file.",
-        request_id);
-  }
-  return problem_response(
-      HttpProblem::unsupported_media_type,
-      takes_patch
-          ? "The Content-Type must be application/json or application/merge-patch+json, in UTF-8."
-          : "The Content-Type must be application/json, in UTF-8.",
-      request_id);
-}
-
-HttpResponse method_not_allowed(const HttpRequest& request) {
-  const std::string detail =
-      request.path_prefix + request.path + " takes " + request.allowed_methods + ".";
-  HttpResponse response =
-      problem_response(HttpProblem::method_not_allowed, detail, request.context.id);
-  response.headers.emplace_back("Allow", request.allowed_methods);
-  return response;
-}
 
 // A write with an Idempotency-Key may have been sent, and applied, before.
 HttpResponse refusal(const HttpRequest& request, Error error) {
@@ -171,28 +49,6 @@ std::unexpected<Error> unexpected_error(const HttpRequest& request,
       Error{.code = ErrorCode::internal,
             .message = "Unexpected server error: " + std::string(exception.what()),
             .outcome = Outcome::unknown});
-}
-
-// A page cannot give a WebSocket an Authorization header, but names of protocols.
-void take_token_of_web_socket(HttpRequest& request) {
-  constexpr std::string_view kPrefix = "bearer.";
-  if (request.headers.find("Upgrade").empty() || request.headers.count("Authorization") != 0)
-    return;
-  const std::string offered = request.headers.joined("Sec-WebSocket-Protocol");
-  const std::size_t begin = offered.find(kPrefix);
-  if (begin == std::string::npos) return;
-  const std::string token = offered.substr(begin + kPrefix.size());
-  request.headers.add("Authorization", "Bearer " + token.substr(0, token.find_first_of(", ")));
-}
-
-// An EventSource cannot send an Authorization header either (RFC 6750 §2.3).
-void take_token_of_event_source(HttpRequest& request) {
-  if (request.query.empty() || (request.path != "/v1/changes" && request.path != "/v1/live"))
-    return;
-  const auto token = std::ranges::find(request.query, "access_token", &QueryParameter::name);
-  if (token == request.query.end()) return;
-  request.headers.add("Authorization", "Bearer " + token->value);
-  request.query.erase(token);
 }
 
 // Such a request counts as a subscriber, and not among its user's requests in progress.
@@ -267,27 +123,7 @@ BodyPlan Api::route(HttpRequest& request) const {
   request.route = match.route;
   request.path_arguments = std::move(match.path_arguments);
   request.allowed_methods = std::move(match.allow);
-  const HttpLimits& limits = services_.limits.http;
-  const RouteBody body = match.route == nullptr ? RouteBody::none : match.route->body;
-  if (body == RouteBody::file) return {.max_bytes = limits.restore_bytes, .is_upload = true};
-  if (body == RouteBody::ndjson) return {.max_bytes = limits.ingest_bytes, .is_upload = true};
-  // A mistaken max-body-bytes must not prevent its own correction.
-  constexpr std::size_t kMaxSettingBodyBytes = 1024UL * 1024;
-  if (body == RouteBody::json && request.path.starts_with("/v1/settings/"))
-    return {.max_bytes = kMaxSettingBodyBytes};
-  // A host cannot split its commits or reports, and would end if one were refused.
-  constexpr std::size_t kMaxHostBodyBytes = volume::kMaxCommitBytes + 64UL * 1024;
-  if (request.path == "/v1/volume" || request.path.starts_with("/v1/volume/") ||
-      request.path.starts_with("/v1/mounts/")) {
-    const std::size_t needed = std::min<std::size_t>(kMaxHostBodyBytes, limits.body_memory_bytes);
-    if (body != RouteBody::none)
-      return {.max_bytes = std::max<std::size_t>(limits.body_bytes, needed)};
-  }
-  const bool takes_lines = body == RouteBody::json_or_ndjson;
-  return {.max_bytes = limits.body_bytes,
-          .max_ndjson_bytes = takes_lines ? *limits.ingest_bytes : 0,
-          .max_file_bytes = body == RouteBody::json_or_file ? *limits.restore_bytes : 0,
-          .max_long_bytes = body == RouteBody::sql ? *limits.ingest_bytes : 0};
+  return plan_body(request, services_.limits.http);
 }
 
 Tenant Api::tenant_of(const HttpRequest& request) const {
@@ -304,7 +140,7 @@ Tenant Api::tenant_of(const HttpRequest& request) const {
 
 boost::asio::awaitable<HttpResponse> Api::handle(HttpRequest& request) const {
   begin(request);
-  std::optional<HttpResponse> refused = answer_without_route(request);
+  std::optional<HttpResponse> refused = answer_without_route(request, settings_.now().cors);
   if (!refused) refused = address(request);
   if (!refused) return request.database_name.empty() ? respond(request) : respond_by_name(request);
   complete(*refused, request);
@@ -403,23 +239,6 @@ boost::asio::awaitable<std::optional<HttpResponse>> Api::admit_message(HttpReque
                   co_await services_.process.authenticator.identify(request, request.route->needs));
 }
 
-// Returns nullopt if there is a route for the request.
-std::optional<HttpResponse> Api::answer_without_route(const HttpRequest& request) const {
-  if (!request.allowed_methods.empty() && settings_.now().cors.is_preflight(request))
-    return CorsPolicy::answer_preflight(request.allowed_methods);
-  if (request.route != nullptr) return std::nullopt;
-  if (!request.allowed_methods.empty()) return method_not_allowed(request);
-  if (auto explained = explain_database_prefix(request)) return explained;
-  if (auto refused = refuse_embedded_replica(request)) return refused;
-  const std::string detail =
-      request.path == kPeerPath
-          ? "This port is for clients. Nodes reach one another at the port of --peer-listen."
-          : "There is nothing at " + request.path_prefix + request.path +
-                ". /openapi.yaml lists all paths.";
-  return problem_response(Error{.code = ErrorCode::not_found, .message = detail},
-                          request.context.id);
-}
-
 // Returns the response if this client may not send this request.
 std::optional<HttpResponse> Api::admit(HttpRequest& request, Authenticator::Found identity) const {
   if (!identity) return std::move(identity.error());
@@ -466,8 +285,7 @@ HttpResponse Api::reject(HttpRequest& request, HttpProblem problem, std::string_
 }
 
 void Api::begin(HttpRequest& request) const {
-  take_token_of_web_socket(request);
-  take_token_of_event_source(request);
+  take_browser_token(request);
   request.client = client_of(request, settings_.now().trusted_proxies);
   request.context.id = choose_request_id(request.headers.find("X-Request-Id"));
   const std::string_view trace = request.headers.find("traceparent");

@@ -39,7 +39,6 @@ class Api final : public Application {
   boost::asio::awaitable<HttpResponse> respond_by_name(HttpRequest& request) const;
   boost::asio::awaitable<HttpResponse> respond(HttpRequest& request) const;
   HandlerResult call_handler(const HttpRequest& request) const;
-  std::optional<HttpResponse> answer_without_route(const HttpRequest& request) const;
   std::optional<HttpResponse> admit(HttpRequest& request, Authenticator::Found identity) const;
   void begin(HttpRequest& request) const;
   void complete(HttpResponse& response, const HttpRequest& request) const;
