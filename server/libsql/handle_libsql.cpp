@@ -22,7 +22,7 @@ HttpResponse refuse(const Error& error) {
 // Answers one request of a pipeline.
 class PipelineRun {
  public:
-  explicit PipelineRun(LibsqlCall& call) : call_(call), store_(call.stream.stored_sql()) {}
+  explicit PipelineRun(LibsqlCall& call) : call_(call), store_(call.session.state().stored) {}
 
   awaitable<void> answer(JsonValue& request) {
     const std::string type = libsql_type_of(request);
@@ -32,7 +32,7 @@ class PipelineRun {
     text += R"({"type":"ok","response":{"type":)";
     append_json_string(text, type);
     const Result<void> done = co_await run(type, request);
-    KeyedRequest& keyed = call_.stream.keyed();
+    KeyedRequest& keyed = call_.session.keyed();
     if (!done) keyed.note(done.error());
     keyed.go_to_next_request();
     if (done) {
@@ -57,7 +57,7 @@ class PipelineRun {
       co_return Result<void>();
     }
     Result<LibsqlRequest> decoded =
-        decode_libsql_request(type, request, call_.stream.stored_sql(), call_.served.access);
+        decode_libsql_request(type, request, call_.session.state().stored, call_.served.access);
     if (!decoded) co_return fail(decoded);
     co_return co_await answer_libsql_request(call_, std::move(*decoded), out_);
   }
@@ -104,11 +104,11 @@ awaitable<Result<JsonValue>> read_exactly(const JsonLimits& json_limits,
   co_return co_await read_body(request.body, limits);
 }
 
-Result<void> resume(LibsqlStream& stream, JsonValue& body) {
-  if (auto valid = stream.use_key(); !valid) return valid;
+Result<void> resume(StreamSession& session, JsonValue& body) {
+  if (auto valid = session.use_key(); !valid) return valid;
   JsonValue* const baton = find_member(body, "baton");
   if (baton == nullptr) return {};
-  if (const auto* text = baton->as<std::string>()) return stream.resume(*text);
+  if (const auto* text = baton->as<std::string>()) return session.resume(*text);
   return fail(ErrorCode::malformed_request, "The \"baton\" must be a string.");
 }
 
@@ -133,11 +133,11 @@ HandlerResult answer_alone(const ServedDatabase& served, const HttpRequest& requ
   Result<LibsqlRequest> decoded = decode_libsql_request(type, *body, {}, served.access);
   if (!decoded) co_return fail(decoded);
   LibsqlCall call(served, request);
-  if (auto valid = call.stream.use_key(); !valid) co_return fail(valid);
+  if (auto valid = call.session.use_key(); !valid) co_return fail(valid);
   LibsqlOutput out;
   const Result<void> done = co_await answer_libsql_request(call, std::move(*decoded), out);
-  if (!done) call.stream.keyed().note(done.error());
-  if (const auto& error = call.stream.keyed().interruption()) co_return fail(*error);
+  if (!done) call.session.keyed().note(done.error());
+  if (const auto& error = call.session.keyed().interruption()) co_return fail(*error);
   if (!done && type == "execute") co_return refuse(done.error());
   if (!done) co_return fail(done);
   // It was the comma before the first member.
@@ -157,7 +157,7 @@ HandlerResult post_libsql_pipeline(const ServedDatabase& served, const HttpReque
   Result<JsonValue> body = co_await read_exactly(served.limits.json, request);
   if (!body) co_return fail(body);
   LibsqlCall call(served, request);
-  if (auto resumed = resume(call.stream, *body); !resumed) co_return fail(resumed);
+  if (auto resumed = resume(call.session, *body); !resumed) co_return fail(resumed);
   auto* const requests = find_member<JsonValue::Array>(*body, "requests");
   if (requests == nullptr)
     co_return fail(ErrorCode::malformed_request, "There are no \"requests\".");
@@ -165,14 +165,14 @@ HandlerResult post_libsql_pipeline(const ServedDatabase& served, const HttpReque
   PipelineRun run(call);
   for (JsonValue& each : *requests) {
     co_await run.answer(each);
-    if (const auto& error = call.stream.keyed().interruption()) co_return fail(*error);
+    if (const auto& error = call.session.keyed().interruption()) co_return fail(*error);
   }
   HttpResponse response{.index = call.index(), .body = "{\"baton\":"};
   if (run.is_closed()) {
-    call.stream.close();
+    call.session.end();
     response.body += "null";
   } else {
-    const Result<std::string> baton = call.stream.baton();
+    const Result<std::string> baton = call.session.baton();
     if (!baton) co_return fail(baton);
     append_json_string(response.body, *baton);
   }
@@ -185,15 +185,15 @@ HandlerResult post_libsql_cursor(const ServedDatabase& served, const HttpRequest
   Result<JsonValue> body = co_await read_exactly(served.limits.json, request);
   if (!body) co_return fail(body);
   LibsqlCall call(served, request);
-  if (auto resumed = resume(call.stream, *body); !resumed) co_return fail(resumed);
+  if (auto resumed = resume(call.session, *body); !resumed) co_return fail(resumed);
   Result<LibsqlRequest> batch =
-      decode_libsql_request("batch", *body, call.stream.stored_sql(), served.access);
+      decode_libsql_request("batch", *body, call.session.state().stored, served.access);
   if (!batch) co_return fail(batch);
   LibsqlCursor cursor(
       co_await run_libsql_batch(call, std::move(batch->steps), LongResults::streamed),
       IntegerStyle::number, infinity_style_of(request));
-  if (const auto& error = call.stream.keyed().interruption()) co_return fail(*error);
-  const Result<std::string> baton = call.stream.baton();
+  if (const auto& error = call.session.keyed().interruption()) co_return fail(*error);
+  const Result<std::string> baton = call.session.baton();
   if (!baton) co_return fail(baton);
 
   std::string begin = "{\"baton\":";

@@ -45,7 +45,7 @@ void drop_rows(LibsqlAnswer& answer) {
 
 // Has the stream run the next steps, up to `end`.
 awaitable<void> run_in_stream(LibsqlCall& call, std::vector<LibsqlStep>& steps, std::size_t end,
-                              LibsqlStream::StepAnswers& answers) {
+                              StepAnswers& answers) {
   std::vector<LibsqlStep> part;
   std::vector<bool> wants_rows;
   for (std::size_t i = answers.size(); i < end; ++i) {
@@ -53,7 +53,7 @@ awaitable<void> run_in_stream(LibsqlCall& call, std::vector<LibsqlStep>& steps, 
     wants_rows.push_back(steps[i].statement.wants_rows);
     part.push_back(std::move(steps[i]));
   }
-  LibsqlStream::StepAnswers more = co_await call.stream.run_steps(std::move(part));
+  StepAnswers more = co_await call.steps.run_steps(std::move(part));
   for (std::size_t i = 0; i < more.size(); ++i) {
     if (more[i] && *more[i] && !wants_rows[i]) drop_rows(**more[i]);
   }
@@ -86,8 +86,8 @@ awaitable<BatchResults> run_libsql_batch(LibsqlCall& call, std::vector<LibsqlSte
                                          LongResults long_results) {
   const std::vector<bool> is_apart = find_queries_apart(call, steps, long_results);
   BatchResults results;
-  LibsqlStream::StepAnswers& answers = results.answers;
-  KeyedRequest& keyed = call.stream.keyed();
+  StepAnswers& answers = results.answers;
+  KeyedRequest& keyed = call.session.keyed();
   while (answers.size() < steps.size() && !keyed.interruption()) {
     const std::size_t next = answers.size();
     keyed.go_to_step(next);

@@ -15,7 +15,7 @@ namespace quorate {
 enum class LongResults : std::uint8_t { refused, streamed };
 
 struct BatchResults {
-  LibsqlStream::StepAnswers answers;
+  StepAnswers answers;
   // By step, for answers that have only their first rows. They see the data as it was at their
   // step.
   std::map<std::size_t, RemainingRows> remaining;

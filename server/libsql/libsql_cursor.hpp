@@ -35,7 +35,7 @@ class LibsqlCursor {
   void end_step();
   void pass_skipped_steps();
 
-  LibsqlStream::StepAnswers answers_;
+  StepAnswers answers_;
   std::map<std::size_t, RemainingRows> remaining_;
   IntegerStyle row_ids_;
   InfinityStyle infinity_;

@@ -13,8 +13,7 @@ namespace {
 
 using boost::asio::awaitable;
 
-void append_steps(std::string& out, const LibsqlStream::StepAnswers& answers,
-                  InfinityStyle infinity) {
+void append_steps(std::string& out, const StepAnswers& answers, InfinityStyle infinity) {
   const auto append_all = [&](std::string_view name, auto append) {
     out.append("\"").append(name).append("\":[");
     for (std::size_t i = 0; i < answers.size(); ++i) {
@@ -64,7 +63,7 @@ awaitable<Result<void>> append_description(LibsqlCall& call, std::string sql, st
 
 // A transaction whose outcome is unknown has that error at each of its steps. @libsql/client awaits
 // only the first one, and the others would end its process as unhandled rejections.
-Result<void> check_outcome_known(const LibsqlStream::StepAnswers& answers) {
+Result<void> check_outcome_known(const StepAnswers& answers) {
   const auto is_unknown = [](const auto& answer) {
     return answer && !*answer && answer->error().outcome == Outcome::unknown;
   };
@@ -89,7 +88,7 @@ Result<void> LibsqlOutput::hold() {
 awaitable<Result<void>> answer_libsql_request(LibsqlCall& call, LibsqlRequest request,
                                               LibsqlOutput& out) {
   using Kind = LibsqlRequest::Kind;
-  if (request.kind == Kind::sequence) co_return co_await call.stream.run_script(request.sql);
+  if (request.kind == Kind::sequence) co_return co_await call.steps.run_script(request.sql);
   if (request.kind == Kind::get_autocommit) {
     out.text.append(",\"is_autocommit\":").append(call.stream.is_autocommit() ? "true" : "false");
     co_return Result<void>();

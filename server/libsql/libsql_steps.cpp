@@ -1,17 +1,16 @@
-// Runs several statements of a libSQL client, with as few transactions of the database as possible.
+#include "server/libsql/libsql_steps.hpp"
+
 #include <algorithm>
 #include <span>
 
-#include "server/api/transactions/transaction_reads.hpp"
 #include "server/libsql/libsql_conditions.hpp"
 #include "server/libsql/libsql_control.hpp"
-#include "server/libsql/libsql_stream.hpp"
 
 namespace quorate {
 
 using boost::asio::awaitable;
 
-awaitable<Result<void>> LibsqlStream::run_script(std::string_view script) {
+awaitable<Result<void>> LibsqlSteps::run_script(std::string_view script) {
   std::vector<std::string> statements;
   // Where the latest statements begin that have to be put into a transaction; nullopt if there are
   // none.
@@ -26,9 +25,10 @@ awaitable<Result<void>> LibsqlStream::run_script(std::string_view script) {
     }
     group.reset();
   };
-  const bool was_in_transaction = is_in_transaction_;
+  const bool was_in_transaction = state_.is_in_transaction;
   bool is_begun = was_in_transaction;
-  for (SqlScan scan = read_sql(script); scan.has_statement; scan = read_sql(script)) {
+  for (SqlScan scan = session_.read_sql(script); scan.has_statement;
+       scan = session_.read_sql(script)) {
     const bool is_plain = !is_control(scan) && scan.words.front() != "PRAGMA";
     if (!is_plain) end_group();
     is_begun = is_begin(scan) || (is_begun && !is_commit(scan) && !is_rollback(scan));
@@ -50,30 +50,31 @@ awaitable<Result<void>> LibsqlStream::run_script(std::string_view script) {
   const auto place = static_cast<std::size_t>(failed - answers.begin());
   const bool is_own = std::ranges::any_of(
       groups, [place](const auto& each) { return each.first <= place && place <= each.second; });
-  const bool is_cut_short = broken_ == Broken::by_commit && !was_in_transaction;
-  if (is_own || is_cut_short) end();
+  const bool is_cut_short = state_.broken == Broken::by_commit && !was_in_transaction;
+  if (is_own || is_cut_short) session_.end();
   if (!is_cut_short) co_return fail(**failed);
   co_return fail(ErrorCode::sql_error,
                  "An earlier request has committed a transaction of this script, and may not have "
                  "run the statements after it. Look before you run them.");
 }
 
-awaitable<LibsqlStream::StepAnswers> LibsqlStream::run_steps(std::vector<LibsqlStep> steps) {
+awaitable<StepAnswers> LibsqlSteps::run_steps(std::vector<LibsqlStep> steps) {
   StepAnswers answers;
-  const std::size_t first_step = keyed_.step();
-  while (answers.size() < steps.size() && !keyed_.interruption()) {
+  const std::size_t first_step = session_.keyed().step();
+  while (answers.size() < steps.size() && !session_.keyed().interruption()) {
     const std::size_t next = answers.size();
-    keyed_.go_to_step(first_step + next);
+    session_.keyed().go_to_step(first_step + next);
     const std::optional<LibsqlCondition>& condition = steps[next].condition;
-    if (condition && !holds(*condition, answers, is_autocommit())) {
+    if (condition && !holds(*condition, answers, stream_.is_autocommit())) {
       answers.emplace_back();
       continue;
     }
     const bool is_done =
         co_await run_whole(steps, answers) || co_await run_together(steps, answers);
-    if (!is_done) answers.emplace_back(co_await run(std::move(steps[next].statement.statement)));
+    if (!is_done)
+      answers.emplace_back(co_await stream_.run(std::move(steps[next].statement.statement)));
     for (const auto& answer : std::span(answers).subspan(next)) {
-      if (answer && !*answer) keyed_.note(answer->error());
+      if (answer && !*answer) session_.keyed().note(answer->error());
     }
   }
   answers.resize(steps.size());
@@ -82,24 +83,27 @@ awaitable<LibsqlStream::StepAnswers> LibsqlStream::run_steps(std::vector<LibsqlS
 
 // Each step of a transaction goes to the leader and back, so many statements at once are much
 // faster. Runs those before the first that fails, and returns false if there are too few of them.
-awaitable<bool> LibsqlStream::run_together(const std::vector<LibsqlStep>& steps,
-                                           StepAnswers& answers) {
-  if (!is_in_transaction_ || broken_ != Broken::no || has_failed_commit_) co_return false;
-  if (!pragmas_.unsent().empty() || pragmas_.is_on(StreamPragma::query_only)) co_return false;
+awaitable<bool> LibsqlSteps::run_together(const std::vector<LibsqlStep>& steps,
+                                          StepAnswers& answers) {
+  if (!state_.is_in_transaction || state_.broken != Broken::no || state_.has_failed_commit)
+    co_return false;
+  if (!state_.pragmas.unsent().empty() || state_.pragmas.is_on(StreamPragma::query_only))
+    co_return false;
   std::vector<Statement> statements;
   for (std::size_t i = answers.size(); i < steps.size(); ++i) {
     const std::optional<LibsqlCondition>& condition = steps[i].condition;
     const bool follows = !condition || i == answers.size() ||
                          (condition->kind == LibsqlCondition::Kind::ok && condition->step == i - 1);
-    const SqlScan scan = read_sql(steps[i].statement.statement.sql);
-    const bool is_read = transaction_.is_reading() && statements.empty() && is_query(scan);
+    const SqlScan scan = session_.read_sql(steps[i].statement.statement.sql);
+    const bool is_read =
+        session_.transaction().is_reading() && statements.empty() && is_query(scan);
     const bool is_plain =
-        !is_control(scan) && scan.words.front() != "PRAGMA" && !is_read_only_ && !is_read;
+        !is_control(scan) && scan.words.front() != "PRAGMA" && !state_.is_read_only && !is_read;
     if (!follows || !is_plain) break;
     statements.push_back(steps[i].statement.statement);
   }
   while (statements.size() >= 2) {
-    Result<WriteReceipt> receipt = co_await transaction_.attempt(statements);
+    Result<WriteReceipt> receipt = co_await session_.transaction().attempt(statements);
     if (receipt) {
       add_answers(steps, *receipt, true, answers);
       co_return true;
@@ -109,21 +113,23 @@ awaitable<bool> LibsqlStream::run_together(const std::vector<LibsqlStep>& steps,
   co_return false;
 }
 
-void LibsqlStream::add_answers(const std::vector<LibsqlStep>& steps, WriteReceipt& receipt,
-                               bool writes, StepAnswers& answers) {
-  note_index(receipt.index);
+void LibsqlSteps::add_answers(const std::vector<LibsqlStep>& steps, WriteReceipt& receipt,
+                              bool writes, StepAnswers& answers) {
+  session_.note_index(receipt.index);
   for (StatementResult& result : receipt.result.statements) {
     LibsqlAnswer answer = to_libsql_answer(std::move(result));
-    if (writes) note_write(answer, steps[answers.size()].statement.statement.sql);
+    if (writes)
+      state_.note_write(answer, steps[answers.size()].statement.statement.sql,
+                        session_.access().dialect);
     answers.emplace_back(std::move(answer));
   }
   (*answers.back())->memory = std::move(receipt.result.memory);
 }
 
-awaitable<bool> LibsqlStream::run_whole(std::vector<LibsqlStep>& steps, StepAnswers& answers) {
+awaitable<bool> LibsqlSteps::run_whole(std::vector<LibsqlStep>& steps, StepAnswers& answers) {
   const std::size_t first = answers.size();
-  const SqlScan begin_scan = read_sql(steps[first].statement.statement.sql);
-  if (is_in_transaction_ || !is_begin(begin_scan)) co_return false;
+  const SqlScan begin_scan = session_.read_sql(steps[first].statement.statement.sql);
+  if (state_.is_in_transaction || !is_begin(begin_scan)) co_return false;
   const bool may_write = !is_read_only_begin(begin_scan);
   std::vector<Statement> statements;
   bool only_reads = true;
@@ -134,10 +140,10 @@ awaitable<bool> LibsqlStream::run_whole(std::vector<LibsqlStep>& steps, StepAnsw
         condition && condition->kind == LibsqlCondition::Kind::ok && condition->step == last - 1;
     // Also the COMMIT.
     if (!follows) co_return false;
-    const SqlScan scan = read_sql(steps[last].statement.statement.sql);
+    const SqlScan scan = session_.read_sql(steps[last].statement.statement.sql);
     if (is_control(scan) || (!may_write && !is_query(scan))) break;
-    if (stream_pragma_of(scan, access_.dialect) ||
-        (pragmas_.is_on(StreamPragma::query_only) && may_write_database(scan)))
+    if (stream_pragma_of(scan, session_.access().dialect) ||
+        (state_.pragmas.is_on(StreamPragma::query_only) && may_write_database(scan)))
       co_return false;
     only_reads &= scan.verb == "SELECT" || scan.verb == "VALUES";
     // Within a transaction, this changes nothing.
@@ -146,13 +152,13 @@ awaitable<bool> LibsqlStream::run_whole(std::vector<LibsqlStep>& steps, StepAnsw
                                     : steps[last].statement.statement);
   }
   const bool is_whole =
-      last < steps.size() && is_commit(read_sql(steps[last].statement.statement.sql));
+      last < steps.size() && is_commit(session_.read_sql(steps[last].statement.statement.sql));
   if (!is_whole || statements.empty()) co_return false;
   Result<WriteReceipt> receipt = WriteReceipt{};
   if (only_reads) {
-    receipt = co_await read_together(access_, request_, std::move(statements), deadline_);
+    receipt = co_await session_.read_together(std::move(statements));
   } else {
-    receipt = co_await write_with_pragmas(std::move(statements));
+    receipt = co_await session_.write(std::move(statements));
   }
   if (receipt) {
     answers.emplace_back(LibsqlAnswer{});
@@ -166,15 +172,15 @@ awaitable<bool> LibsqlStream::run_whole(std::vector<LibsqlStep>& steps, StepAnsw
       error.code == ErrorCode::statement_timeout || error.code == ErrorCode::deadline_exceeded;
   if (error.statement && error.outcome == Outcome::not_applied && !is_late) co_return false;
   // In steps, it has the same key, stores no results, and tells what has become of that key.
-  if (may_be_too_large_to_keep(error) || error.code == ErrorCode::idempotency_key_reused)
+  if (session_.may_be_too_large_to_keep(error) || error.code == ErrorCode::idempotency_key_reused)
     co_return false;
   // It stays open, and the client may still end it.
-  begin(kind_begun_by(begin_scan));
+  session_.begin(kind_begun_by(begin_scan));
   answers.emplace_back(LibsqlAnswer{});
   answers.emplace_back(fail(receipt));
   if (error.outcome == Outcome::unknown) {
     // None of them may look skipped.
-    broken_ = Broken::by_doubt;
+    state_.broken = Broken::by_doubt;
     while (answers.size() <= last) answers.emplace_back(fail(receipt));
   }
   answers.resize(last + 1);

@@ -30,7 +30,7 @@ awaitable<Result<void>> SocketStream::answer(SocketRequest request, LibsqlOutput
 awaitable<Result<void>> SocketStream::run(SocketRequest request, LibsqlOutput& out) {
   LibsqlCall call(served_, admitted_);
   if (!baton_.empty()) {
-    if (auto resumed = call.stream.resume(baton_); !resumed) co_return resumed;
+    if (auto resumed = call.session.resume(baton_); !resumed) co_return resumed;
   }
   Result<void> done;
   if (request.kind == SocketRequest::Kind::open_cursor) {
@@ -40,7 +40,7 @@ awaitable<Result<void>> SocketStream::run(SocketRequest request, LibsqlOutput& o
   } else {
     done = co_await answer_libsql_request(call, std::move(request.work), out);
   }
-  const Result<void> kept = keep_state(call.stream);
+  const Result<void> kept = keep_state(call.session);
   if (kept) co_return done;
   // With the baton from before, a COMMIT would leave out what this request has done.
   failure_ = Error{.code = ErrorCode::limit_exceeded,
@@ -49,14 +49,14 @@ awaitable<Result<void>> SocketStream::run(SocketRequest request, LibsqlOutput& o
   co_return fail(failure_->code, failure_->message, Outcome::unknown);
 }
 
-Result<void> SocketStream::keep_state(const LibsqlStream& stream) {
-  Result<std::string> baton = stream.baton();
+Result<void> SocketStream::keep_state(StreamSession& session) {
+  Result<std::string> baton = session.baton();
   if (!baton) return fail(baton);
   if (!baton_memory_.grow_to(baton->size()))
     return fail(ErrorCode::overloaded, "Others take up the memory for its transaction.");
   baton_memory_.shrink_to(baton->size());
   baton_ = std::move(*baton);
-  is_in_transaction_ = !stream.is_autocommit();
+  is_in_transaction_ = session.state().is_in_transaction;
   return {};
 }
 
@@ -82,7 +82,7 @@ void SocketStream::close() {
   close_cursor();
   if (is_in_transaction_) {
     LibsqlCall last(served_, admitted_);
-    if (last.stream.resume(baton_)) last.stream.close();
+    if (last.session.resume(baton_)) last.session.end();
   }
   baton_ = std::string();
   baton_memory_.release();

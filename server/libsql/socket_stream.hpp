@@ -37,7 +37,7 @@ class SocketStream {
 
  private:
   boost::asio::awaitable<Result<void>> run(SocketRequest request, LibsqlOutput& out);
-  Result<void> keep_state(const LibsqlStream& stream);
+  Result<void> keep_state(StreamSession& session);
   boost::asio::awaitable<Result<void>> fetch(std::size_t max_entries, LibsqlOutput& out);
   void close_cursor();
   void close();
