@@ -9070,8 +9070,7 @@ components:
         database:
           type: string
           description: |
-            The only database that it is good for. `main` is accepted while the cluster has another database. Without
-            this, the token has all of its user's permissions.
+            The only database that it is good for. Without this, the token has all of its user's permissions.
     CreatedToken:
       type: object
       description: A new token.

@@ -18,17 +18,6 @@ boost::asio::awaitable<Result<DatabasePage>> page_of_leader(const ClusterService
                                 {.deadline = deadline_after(services.limits.core.default_timeout)});
 }
 
-// Until a further database is created, members may be of a release that knows no such limit.
-boost::asio::awaitable<Result<DatabaseId>> id_of_main(const ClusterServices& services) {
-  DatabaseFilter all;
-  const Result<DatabasePage> page = co_await page_of_leader(services, std::move(all));
-  if (!page) co_return fail(page);
-  if (!page->databases.empty()) co_return kMainDatabase;
-  co_return fail(ErrorCode::malformed_request,
-                 "A token can be limited to main only while the cluster has another database. "
-                 "Create one first.");
-}
-
 }  // namespace
 
 boost::asio::awaitable<Result<DatabaseNames>> names_of_databases(const ClusterServices& services,
@@ -74,7 +63,7 @@ boost::asio::awaitable<Result<DatabaseIds>> ids_of_databases(const ClusterServic
 boost::asio::awaitable<Result<DatabaseId>> id_of_database(const ClusterServices& services,
                                                           const std::string& name) {
   if (auto valid = check_database_name(name); !valid) co_return fail(valid);
-  if (name == kMainName) co_return co_await id_of_main(services);
+  if (name == kMainName) co_return kMainDatabase;
   DatabaseFilter filter{.name = name};
   const Result<DatabasePage> page = co_await page_of_leader(services, std::move(filter));
   if (!page) co_return fail(page);

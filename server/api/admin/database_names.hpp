@@ -25,8 +25,8 @@ boost::asio::awaitable<Result<DatabaseNames>> names_of_databases(const ClusterSe
 boost::asio::awaitable<Result<DatabaseIds>> ids_of_databases(const ClusterServices& services,
                                                              const std::set<std::string>& names);
 
-// The same for one name, which may be `main`. Errors: malformed_request, for a bad name, or for
-// `main` in a cluster that has no other database; not_found (unknown_database).
+// The same for one name, which may be `main`. Errors: malformed_request, for a bad name;
+// not_found (unknown_database).
 boost::asio::awaitable<Result<DatabaseId>> id_of_database(const ClusterServices& services,
                                                           const std::string& name);
 

@@ -182,8 +182,7 @@ def test_the_namespaces_of_a_libsql_token_are_databases(tmp_path):
     with serving_tenants(tmp_path, "--jwt-keys", key_file(tmp_path, KEY.jwk), *flags) as server:
         must(server.put("/v1/users/editor", {"role": "write"}))
         must(server.put("/v1/users/reader", {"role": "read"}))
-        early = server.post("/v1/tokens", {"user": "editor", "database": "main"})
-        assert "while the cluster has another database" in assert_problem(early, 400, "malformed_request")["detail"]
+        must(server.post("/v1/tokens", {"user": "editor", "database": "main"}))
         for name in ("blog", "shop"):
             create(server, name)
         for claims, expected in [
