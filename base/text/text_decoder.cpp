@@ -70,7 +70,10 @@ Result<void> TextDecoder::finish(std::string& out) {
 
 // In these cases, iconv would return other characters without an error.
 Result<void> TextDecoder::check_mark() const {
-  if (held_.starts_with(kUtf8Mark)) return refuse_line("is marked as UTF-8, not " + encoding_);
+  if (held_.starts_with(kUtf8Mark)) {
+    return fail(ErrorCode::malformed_request,
+                "Line 1 is marked as UTF-8, not " + encoding_ + ". Name no encoding.");
+  }
   const bool is_little = held_.starts_with("\xFF\xFE");
   const bool is_big = held_.starts_with("\xFE\xFF") || held_.starts_with(kUtf32BigMark);
   if (encoding_.ends_with(is_big ? "LE" : "BE") && (is_little || is_big))

@@ -61,7 +61,7 @@ TEST_CASE("text: every form of Unicode gives the same text, wherever its chunks 
 
 TEST_CASE("text: a byte order mark must not contradict the encoding") {
   for (const std::size_t size : {1, 100}) {
-    CHECK(decoded("\xEF\xBB\xBFZoë", {.encoding = "cp1252"}, size).contains("marked as UTF-8"));
+    CHECK(decoded("\xEF\xBB\xBFZoë", {.encoding = "cp1252"}, size).ends_with("Name no encoding."));
     CHECK(decoded(bytes_of<char16_t>(u"ab", true), {.encoding = "utf-16"}, size)
               .contains("name it UTF-16LE or UTF-16BE"));
     for (const bool is_big_endian : {false, true}) {
