@@ -57,8 +57,8 @@ def hidden_constants(sources, headers):
 
 
 def test_no_source_of_a_unit_hides_a_constant_from_the_next(build):
-    headers = [file.read_text() for top in ("base", "clients", "common", "config", "core", "engines", "protocol", "server")
-               for file in (ROOT / top).rglob("*.hpp")]
+    tops = ("base", "clients", "common", "config", "core", "engines", "protocol", "server")
+    headers = [file.read_text() for top in tops for file in (ROOT / top).rglob("*.hpp")]
     control = [f"namespace quorate {{\nnamespace {{\n{line}\n}}  // namespace\n"
                for line in ("constexpr int kVersion = 5;", "auto version = kVersion;")]
     assert hidden_constants(control, headers) == {("quorate", "kVersion")}

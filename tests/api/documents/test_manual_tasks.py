@@ -235,8 +235,8 @@ def test_the_vector_searches(make_server, tmp_path):
 
 
 def test_the_messages_in_troubleshooting_exist():
-    sources = "".join(file.read_text() for part in ("base", "clients", "common", "config", "core", "engines", "protocol", "server")
-                      for file in (ROOT / part).rglob("*.[ch]pp"))
+    parts = ("base", "clients", "common", "config", "core", "engines", "protocol", "server")
+    sources = "".join(file.read_text() for part in parts for file in (ROOT / part).rglob("*.[ch]pp"))
     # The binary adds SQLite's messages. It is not enough, because the compiler may turn a short text into code.
     texts = re.sub(r'"\s*\n\s*"', "", sources).encode() + BINARY.read_bytes()
     messages = re.findall(r"^\| `([^`]+)` \|", (ROOT / "docs/operating/troubleshooting.md").read_text(), re.MULTILINE)
