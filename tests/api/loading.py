@@ -47,14 +47,14 @@ def load_csv(way, server, folder, data, table="t", **options):
 
 
 def export(way, server, folder, sql):
-    """`console` makes the request that the console's buttons make."""
+    """`browser` makes the request that the console's buttons make."""
     if way.startswith("shell"):
         done = run_shell(server, folder, "--format", "csv", *([] if way == "shell exact" else ["--formulas", "escape"]),
                          sql)
         assert done.returncode == 0, done.stderr
         return done.stdout
     accept = "application/x-ndjson" if way in ("arrays", "objects") else "text/csv"
-    response = server.post("/v1/query" + ("?formulas=escape" if way == "console" else ""),
+    response = server.post("/v1/query" + ("?formulas=escape" if way == "browser" else ""),
                            {"sql": sql, **({"shape": "objects"} if way == "objects" else {})},
                            headers={"Accept": accept})
     assert response.ok, response.text

@@ -112,7 +112,7 @@ def test_blobs_are_decoded_only_if_their_form_is_certain(server, load):
 
 
 @pytest.mark.sqlite_only
-@pytest.mark.parametrize("way", ["shell", "console", "api"])
+@pytest.mark.parametrize("way", ["shell", "browser", "api"])
 def test_an_export_makes_a_new_table_with_the_same_values(server, load, tmp_path, way):
     sql = "SELECT '+49 30 123' AS \"@id\", '''=1' AS \"a;b\", '''tis' AS \" c\", '' AS d, NULL AS e, -5 AS f"
     assert load(export(way, server, tmp_path, sql))[0]

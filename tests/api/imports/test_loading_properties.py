@@ -63,7 +63,7 @@ def contents(server, table):
     return repr(server.rows(f"SELECT * FROM {table} ORDER BY rowid"))
 
 
-@pytest.mark.parametrize("way", ["shell", "shell exact", "api", "console"])
+@pytest.mark.parametrize("way", ["shell", "shell exact", "api", "browser"])
 def test_a_table_is_the_same_after_csv(server, tmp_path, way):
     for seed in range(SEEDS):
         rng = random.Random(f"{way} {seed}")
@@ -74,7 +74,7 @@ def test_a_table_is_the_same_after_csv(server, tmp_path, way):
         is_done, said = load_csv(loader, server, tmp_path, data, **options)
         # If values need quotes anyway, nothing tells a row from a repeated header, or whose an apostrophe is.
         for name, choice in (("repeated_headers", "keep"),
-                             ("formulas", "unescape" if way in ("shell", "console") else "keep")):
+                             ("formulas", "unescape" if way in ("shell", "browser") else "keep")):
             if not is_done and f"{name}={choice}" in said:
                 options[name] = choice
                 is_done, said = load_csv(loader, server, tmp_path, data, **options)
