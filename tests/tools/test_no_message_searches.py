@@ -3,6 +3,8 @@
 import pathlib
 import re
 
+from tools.includes import LAYERS
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 SEARCH = re.compile(r'message\.(contains|starts_with|ends_with|r?find)\(["k]|message [=!]= "[^"]')
 # They turn another program's fixed wording into codes and reasons.
@@ -10,6 +12,5 @@ TRANSLATORS = {"engines/sqlite/base/sqlite_error.cpp", "engines/postgres/postgre
 
 
 def test_only_the_translators_search_messages():
-    tops = ("base", "clients", "common", "config", "core", "engines", "protocol", "server")
-    sources = [path for top in tops for path in (ROOT / top).rglob("*.[ch]pp")]
+    sources = [path for top in LAYERS for path in (ROOT / top).rglob("*.[ch]pp")]
     assert {str(path.relative_to(ROOT)) for path in sources if SEARCH.search(path.read_text())} == TRANSLATORS

@@ -8,6 +8,8 @@ import subprocess
 
 import pytest
 
+from tools.includes import LAYERS
+
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 CONSTANT = re.compile(r"^\w[^(={\n]* (k[A-Z]\w*)(?: =|\{|;)", re.MULTILINE)
 
@@ -57,8 +59,7 @@ def hidden_constants(sources, headers):
 
 
 def test_no_source_of_a_unit_hides_a_constant_from_the_next(build):
-    tops = ("base", "clients", "common", "config", "core", "engines", "protocol", "server")
-    headers = [file.read_text() for top in tops for file in (ROOT / top).rglob("*.hpp")]
+    headers = [file.read_text() for top in LAYERS for file in (ROOT / top).rglob("*.hpp")]
     control = [f"namespace quorate {{\nnamespace {{\n{line}\n}}  // namespace\n"
                for line in ("constexpr int kVersion = 5;", "auto version = kVersion;")]
     assert hidden_constants(control, headers) == {("quorate", "kVersion")}

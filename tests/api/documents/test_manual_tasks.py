@@ -12,6 +12,8 @@ import pytest
 from backups import EVERY, wait_for_backup
 from conftest import BINARY, ROOT
 
+from tools.includes import LAYERS
+
 BACKUPS = "docs/operating/backups.md"
 ONE_NODE = "docs/operating/one-node.md"
 MISTAKES = "docs/guides/mistakes.md"
@@ -235,8 +237,7 @@ def test_the_vector_searches(make_server, tmp_path):
 
 
 def test_the_messages_in_troubleshooting_exist():
-    parts = ("base", "clients", "common", "config", "core", "engines", "protocol", "server")
-    sources = "".join(file.read_text() for part in parts for file in (ROOT / part).rglob("*.[ch]pp"))
+    sources = "".join(file.read_text() for part in LAYERS for file in (ROOT / part).rglob("*.[ch]pp"))
     # The binary adds SQLite's messages. It is not enough, because the compiler may turn a short text into code.
     texts = re.sub(r'"\s*\n\s*"', "", sources).encode() + BINARY.read_bytes()
     messages = re.findall(r"^\| `([^`]+)` \|", (ROOT / "docs/operating/troubleshooting.md").read_text(), re.MULTILINE)
