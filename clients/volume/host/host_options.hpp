@@ -10,7 +10,7 @@
 #include "clients/volume/copy/directory_import.hpp"
 #include "clients/volume/host/exit_log.hpp"
 #include "clients/volume/host/failure_streak.hpp"
-#include "clients/volume/host/response_relay.hpp"
+#include "clients/volume/relay/response_relay.hpp"
 #include "clients/volume/kernel/sync_mode.hpp"
 
 namespace quorate::volume {

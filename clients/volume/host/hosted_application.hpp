@@ -9,7 +9,7 @@
 #include <optional>
 #include <string>
 
-#include "clients/volume/host/response_gate.hpp"
+#include "clients/volume/relay/response_gate.hpp"
 
 namespace quorate::volume {
 

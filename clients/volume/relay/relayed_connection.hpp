@@ -8,7 +8,7 @@
 
 #include <algorithm>
 
-#include "clients/volume/host/relayed_stream.hpp"
+#include "clients/volume/relay/relayed_stream.hpp"
 
 namespace quorate::volume {
 

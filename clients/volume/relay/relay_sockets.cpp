@@ -1,4 +1,4 @@
-#include "clients/volume/host/relay_sockets.hpp"
+#include "clients/volume/relay/relay_sockets.hpp"
 
 #include <netdb.h>
 #include <netinet/in.h>

@@ -6,7 +6,7 @@
 
 #include <tuple>
 
-#include "clients/volume/host/run_permit.hpp"
+#include "clients/volume/relay/run_permit.hpp"
 #include "clients/volume/kernel/wal_mirrors.hpp"
 #include "protocol/volumes/volume_rules.hpp"
 

@@ -1,4 +1,4 @@
-#include "clients/volume/host/relayed_connection.hpp"
+#include "clients/volume/relay/relayed_connection.hpp"
 
 #include <sys/socket.h>
 

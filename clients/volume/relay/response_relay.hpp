@@ -6,8 +6,8 @@
 
 #include <memory>
 
-#include "clients/volume/host/relay_sockets.hpp"
-#include "clients/volume/host/response_gate.hpp"
+#include "clients/volume/relay/relay_sockets.hpp"
+#include "clients/volume/relay/response_gate.hpp"
 
 namespace quorate::volume {
 

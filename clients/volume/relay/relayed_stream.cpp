@@ -1,4 +1,4 @@
-#include "clients/volume/host/relayed_stream.hpp"
+#include "clients/volume/relay/relayed_stream.hpp"
 
 #include <sys/socket.h>
 

@@ -8,9 +8,9 @@
 #include <string_view>
 
 #include "base/util/waiting.hpp"
-#include "clients/volume/host/relay_budget.hpp"
-#include "clients/volume/host/relay_sockets.hpp"
-#include "clients/volume/host/response_gate.hpp"
+#include "clients/volume/relay/relay_budget.hpp"
+#include "clients/volume/relay/relay_sockets.hpp"
+#include "clients/volume/relay/response_gate.hpp"
 
 namespace quorate::volume {
 

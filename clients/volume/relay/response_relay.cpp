@@ -1,4 +1,4 @@
-#include "clients/volume/host/response_relay.hpp"
+#include "clients/volume/relay/response_relay.hpp"
 
 #include <sys/eventfd.h>
 #include <sys/resource.h>
@@ -10,7 +10,7 @@
 #include <set>
 #include <thread>
 
-#include "clients/volume/host/relayed_connection.hpp"
+#include "clients/volume/relay/relayed_connection.hpp"
 
 namespace quorate::volume {
 namespace {

@@ -1,4 +1,4 @@
-#include "clients/volume/host/run_permit.hpp"
+#include "clients/volume/relay/run_permit.hpp"
 
 #include <utility>
 
