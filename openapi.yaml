@@ -8773,7 +8773,9 @@ components:
         application:
           allOf:
             - $ref: '#/components/schemas/VolumeApplication'
-          description: Absent for a standby, and for a host without a command.
+          description: |
+            Absent for a host without a command. A standby has it, in the state `none`, only while the application has kept
+            failing there and has not worked anywhere since.
         address:
           type: string
           description: The floating address that it has while it is the owner. Absent if it has none.

@@ -12,7 +12,7 @@
 #include "base/process/logging.hpp"
 #include "base/process/service_manager.hpp"
 #include "base/util/error_reason.hpp"
-#include "clients/child/leased_command.hpp"
+#include "clients/child/supervised_command.hpp"
 #include "clients/cpp/client_command.hpp"
 #include "clients/cpp/user_cache.hpp"
 #include "clients/mount/fuse_mount.hpp"
@@ -191,7 +191,7 @@ class MountProcess {
       if (has_ended_database_ && options_.mode == MountMode::exclusive)
         return report_failure("The mount stops, because it has lost one of its databases.");
       if (fuse_.has_ended()) {
-        if (!command_.is_started()) return EXIT_SUCCESS;
+        if (!command_.process().is_started()) return EXIT_SUCCESS;
         return report_failure(options_.directory.string() +
                               " was unmounted, covered or moved, so the command is killed.");
       }
@@ -200,7 +200,7 @@ class MountProcess {
   }
 
   void stop() {
-    command_.kill();
+    command_.process().kill();
     manager_.report_stopping();
     signals_.set_cancelling(true);
     const std::vector<MountDirectory::Entry> entries = directory_.entries();
@@ -209,7 +209,7 @@ class MountProcess {
       if (const auto database = entry->database()) database->stop(deadline);
     }
     fuse_.unmount();
-    command_.wait(kStopTime);
+    command_.process().wait(kStopTime);
     if (lease_.is_lost()) return;
     // Each one that is released allows some more time.
     fuse::Clock::time_point latest = fuse::Clock::now() + kStopTime;
@@ -232,7 +232,7 @@ class MountProcess {
   MountDirectory directory_;
   FuseFiles files_;
   fuse::FuseSession fuse_;
-  child::LeasedCommand command_{signals_};
+  child::SupervisedCommand command_;
   std::atomic<bool> is_serving_ = false;
   std::atomic<bool> has_ended_database_ = false;
 };

@@ -6,9 +6,9 @@
 
 namespace quorate {
 
-// A host without an application gets no such field.
+// A host without an application gets no such field, unless it is a standby that has had its try.
 inline void add_application(JsonTree& host, const ApplicationReport& application) {
-  if (application.state == ApplicationReport::State::none) return;
+  if (application.state == ApplicationReport::State::none && application.failures == 0) return;
   host["application"] = {{"state", to_string(application.state)},
                          {"exit_code", application.exit_code},
                          {"failures", application.failures}};

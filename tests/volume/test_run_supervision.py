@@ -42,17 +42,18 @@ def test_the_command_starts_again_on_the_same_mount(host):
     assert host().shell("cat diary") == "start\nstart\nend\n"
 
 
-def test_hosts_take_turns_and_slow_down(host, standby):
+def test_each_host_gets_one_try_and_the_fault_stays_with_the_last(host, standby):
     other = host()
     first = standby("--restart", command=CRASHER)
+    second, third = (standby("--restart", command=CRASHER) for _ in range(2))
     assert other.stop() == 0
-    wait_command(first)
-    second = standby("--restart", command=CRASHER)
-    first.wait_log("in a row on this host: 4. No host has kept it running")
-    assert first.log().count("running as") == 4 and second.log().count("running as") == 3
-    assert "The command has exited with 5." in second.log()
+    hosts = first, second, third
+    assert wait_until(lambda: any("in a row on this host: 5." in each.log() for each in hosts), 2 * PATIENCE_S)
+    *tried, last = sorted(hosts, key=lambda each: each.log().count("running as"))
+    assert [each.log().count("running as") for each in tried] == [3, 3]
+    assert last.log().count("Mounted on") == 1 and "The command has exited with 5." in last.log()
     # Both work during a pause.
-    assert first.shell("wc -l < diary") == "7\n" and first.stop() == 0
+    assert int(last.shell("wc -l < diary")) >= 11 and last.stop() == 0
 
 
 def test_failures_end_once_the_command_works_on_another_host(host, standby):

@@ -17,9 +17,9 @@
 #include "clients/volume/compose/compose_workload.hpp"
 #include "clients/volume/compose/project_moves.hpp"
 #include "clients/volume/copy/originals.hpp"
+#include "clients/volume/host/command_workload.hpp"
 #include "clients/volume/host/host_process.hpp"
 #include "clients/volume/host/host_restart.hpp"
-#include "clients/volume/host/supervised_command.hpp"
 #include "clients/volume/service/host_service.hpp"
 #include "protocol/databases/database_names.hpp"
 
@@ -52,7 +52,7 @@ void warn_of_trust_in_loopback(const volume::RelayOptions& relay) {
 // Returns the options that the service's own `quorate run` gets.
 std::vector<std::string> arguments_of_service(const RunFlags& flags) {
   const volume::HostOptions& host = flags.host;
-  const volume::Supervision& supervision = host.supervision;
+  const child::Supervision& supervision = host.supervision;
   std::vector<std::string> words;
   const auto add = [&words](bool is_given, std::string word) {
     if (is_given) words.push_back(std::move(word));
@@ -88,12 +88,14 @@ std::string fault_of_command(const std::vector<std::string>& command) {
          "command.";
 }
 
-std::unique_ptr<volume::Workload> create_workload(RunFlags& flags) {
-  if (flags.is_compose) return volume::create_compose_workload(flags.host, flags.compose);
-  if (flags.host.command.empty()) return nullptr;
-  if (std::string fault = fault_of_command(flags.host.command); !fault.empty())
-    return std::make_unique<volume::UnfencedCommand>(flags.host, std::move(fault));
-  return std::make_unique<volume::SupervisedCommand>(flags.host);
+std::unique_ptr<volume::Workload> create_workload(const RunFlags& flags,
+                                                  const volume::HostOptions& host,
+                                                  volume::HostState& state) {
+  if (flags.is_compose) return volume::create_compose_workload(host, state, flags.compose);
+  if (host.command.empty()) return nullptr;
+  if (std::string fault = fault_of_command(host.command); !fault.empty())
+    return std::make_unique<volume::UnfencedCommand>(host, state, std::move(fault));
+  return std::make_unique<volume::CommandWorkload>(host, state);
 }
 
 Result<void> prepare_workload(RunFlags& flags) {
@@ -113,8 +115,8 @@ Result<void> prepare_workload(RunFlags& flags) {
     spdlog::warn("{}", fault);
     return {};
   }
-  host.gather = [&flags](const std::filesystem::path& directory, const volume::ClaimImport& claim) {
-    return volume::gather_project(directory, flags.host, flags.compose, claim);
+  host.gather = [&flags](const volume::HostOptions& prepared, const volume::ClaimImport& claim) {
+    return volume::gather_project(prepared.directory, prepared, flags.compose, claim);
   };
   flags.compose.is_for_service = flags.is_service;
   return volume::check_compose_host(host, !is_under_systemd && !volume::is_restarted_host());
@@ -147,7 +149,8 @@ int run_as_host(RunFlags& flags) {
   if (!volume::is_restarted_host()) warn_of_trust_in_loopback(options.relay);
   if (auto prepared = prepare_workload(flags); !prepared)
     return report_failure(prepared.error().message);
-  if (!flags.is_service) volume::run_host(flags.server, options, create_workload(flags).get());
+  if (!flags.is_service)
+    volume::run_host(flags.server, options, std::bind_front(create_workload, std::cref(flags)));
   const Result<void> installed =
       volume::install_host_service(flags.server, options, arguments_of_service(flags),
                                    flags.is_compose ? &flags.compose : nullptr);

@@ -2,8 +2,8 @@
 
 #include <array>
 
+#include "clients/child/health_check.hpp"
 #include "clients/cpp/duration_option.hpp"
-#include "clients/volume/host/health_check.hpp"
 
 namespace quorate::volume {
 namespace {
@@ -42,7 +42,8 @@ std::string lack_of_unit(const std::string& text) {
 
 }  // namespace
 
-void add_supervision_options(CLI::App& command, CLI::Option& program, Supervision& supervision) {
+void add_supervision_options(CLI::App& command, CLI::Option& program,
+                             child::Supervision& supervision) {
   command.add_flag(
       "--restart", supervision.restarts,
       "Start the command again when it ends, after a pause that grows to a minute. After "
@@ -57,7 +58,7 @@ void add_supervision_options(CLI::App& command, CLI::Option& program, Supervisio
           "As --restart, and also restart the command if this URL has given no status below "
           "400 for 15 s. After each start, it has 15 minutes for the first.")
       ->type_name("URL")
-      ->check(health_url_problem);
+      ->check(child::health_url_problem);
   command
       .add_option("--stop-signal", supervision.stop_signal,
                   "What asks the command to end, in place of SIGTERM.")

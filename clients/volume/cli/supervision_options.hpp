@@ -8,6 +8,7 @@
 namespace quorate::volume {
 
 // Each requires the option `program`. The supervision outlives the command.
-void add_supervision_options(CLI::App& command, CLI::Option& program, Supervision& supervision);
+void add_supervision_options(CLI::App& command, CLI::Option& program,
+                             child::Supervision& supervision);
 
 }  // namespace quorate::volume

@@ -2,16 +2,16 @@
 // volume's status fails.
 #pragma once
 
-#include "clients/volume/host/supervised_command.hpp"
+#include "clients/volume/host/command_workload.hpp"
 
 namespace quorate::volume {
 
-class UnfencedCommand final : public SupervisedCommand {
+class UnfencedCommand final : public CommandWorkload {
  public:
-  UnfencedCommand(HostOptions& host, std::string cause)
-      : SupervisedCommand(host), cause_(std::move(cause)) {}
+  UnfencedCommand(const HostOptions& host, HostState& state, std::string cause)
+      : CommandWorkload(host, state), cause_(std::move(cause)) {}
 
-  ApplicationReport report() const override { return at_risk(SupervisedCommand::report()); }
+  ApplicationReport report() const override { return at_risk(CommandWorkload::report()); }
   // A standby with a problem would count as not ready.
   std::string problem() const override {
     return report().state == ApplicationReport::State::unhealthy ? cause_ : "";

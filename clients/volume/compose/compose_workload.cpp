@@ -24,8 +24,8 @@ constexpr std::chrono::milliseconds kLeastRenewal{10};
 // thread and an owner's may each wait for Docker.
 class ComposeWorkload final : public Workload {
  public:
-  ComposeWorkload(HostOptions& host, const ComposeOptions& options)
-      : host_(host), options_(options) {}
+  ComposeWorkload(const HostOptions& host, HostState& state, const ComposeOptions& options)
+      : host_(host), state_(state), options_(options) {}
 
   Result<void> stand_by() override {
     if (watch_) return {};
@@ -58,7 +58,7 @@ class ComposeWorkload final : public Workload {
     // Nothing that has started before may continue on the directory beneath.
     watch_->give_to(nullptr);
     watch_->give_to(&fence_);
-    run_.emplace(host_, options_, *watch_, std::move(surroundings), host_.failures);
+    run_.emplace(host_, options_, *watch_, std::move(surroundings), state_);
     const MutexLock lock(mutex_);
     status_ = run_->status();
     owner_thread_ = std::jthread(std::bind_front(&ComposeWorkload::run_project, this));
@@ -70,24 +70,24 @@ class ComposeWorkload final : public Workload {
     if (fence_.has_ended())
       return fail(ErrorCode::io_error, "The containers' fence has ended, so they are killed.");
     if (auto watched = watch_->check_progress(); !watched) return fail(watched);
-    host_.failures = status().failures;
-    const SteadyTime now = SteadyTime::clock::now();
-    if (!must_stop_ && child::SignalRelay::of_process().is_stop_requested()) {
-      terminate();
-      kill_at_ = now + stop_timeout();
+    state_.failures = status().failures;
+    child::Observation seen{.stop_timeout = stop_timeout()};
+    if (is_terminated_ || child::SignalRelay::of_process().is_stop_requested())
+      seen.request = child::Observation::Request::stop;
+    if (must_stop_ && is_gone()) seen.condition = child::Observation::Condition::ended;
+    const child::Decision decision = supervisor_.step(child::since_boot(), seen);
+    if (decision.action == child::Decision::Action::terminate) {
+      must_stop_ = true;
+      watch_->wake();
     }
-    if (must_stop_ && is_gone()) return EXIT_SUCCESS;
-    if (now < kill_at_) return std::nullopt;
-    warn_of_kill(stop_timeout());
-    return EXIT_FAILURE;
+    if (decision.action != child::Decision::Action::end) return std::nullopt;
+    if (decision.is_overdue) child::warn_of_kill(seen.stop_timeout);
+    return decision.is_overdue ? EXIT_FAILURE : EXIT_SUCCESS;
   }
 
   bool gives_up() const override { return status().gives_up; }
 
-  void terminate() override {
-    must_stop_ = true;
-    watch_->wake();
-  }
+  void terminate() override { is_terminated_ = true; }
 
   std::chrono::milliseconds stop_timeout() const override {
     return host_.supervision.stop_timeout.value_or(status().stop_timeout);
@@ -171,7 +171,8 @@ class ComposeWorkload final : public Workload {
     run_->cancel();
   }
 
-  HostOptions& host_;
+  const HostOptions& host_;
+  HostState& state_;
   const ComposeOptions& options_;
   ContainerFence fence_;
   std::optional<ContainerWatch> watch_;
@@ -179,8 +180,8 @@ class ComposeWorkload final : public Workload {
   std::optional<ProjectRun> run_;
   std::function<std::chrono::milliseconds()> lease_left_;
   std::chrono::milliseconds lease_end_{0};
-  // Set by a signal. A move has its own time.
-  SteadyTime kill_at_ = SteadyTime::max();
+  child::Supervisor supervisor_{false};
+  bool is_terminated_ = false;
   bool is_guarded_ = false;
   std::atomic<bool> must_stop_ = false;
   mutable Mutex mutex_;
@@ -204,9 +205,9 @@ Result<void> check_compose_host(const HostOptions& host, bool may_ask_docker) {
   return check_relay_covers_networks(host);
 }
 
-std::unique_ptr<Workload> create_compose_workload(HostOptions& host,
+std::unique_ptr<Workload> create_compose_workload(const HostOptions& host, HostState& state,
                                                   const ComposeOptions& options) {
-  return std::make_unique<ComposeWorkload>(host, options);
+  return std::make_unique<ComposeWorkload>(host, state, options);
 }
 
 }  // namespace quorate::volume

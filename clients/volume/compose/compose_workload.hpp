@@ -4,6 +4,7 @@
 #include <memory>
 
 #include "clients/volume/compose/compose_options.hpp"
+#include "clients/volume/host/host_state.hpp"
 #include "clients/volume/host/workload.hpp"
 
 namespace quorate::volume {
@@ -12,7 +13,8 @@ namespace quorate::volume {
 // before Docker must not wait for it, and reports the faults of Docker as its problem instead.
 Result<void> check_compose_host(const HostOptions& host, bool may_ask_docker);
 
-// Both outlive it, and `host` gets the project's failures. It lives as long as the process.
-std::unique_ptr<Workload> create_compose_workload(HostOptions& host, const ComposeOptions& options);
+// All outlive it, and the state gets the project's failures. It lives as long as the process.
+std::unique_ptr<Workload> create_compose_workload(const HostOptions& host, HostState& state,
+                                                  const ComposeOptions& options);
 
 }  // namespace quorate::volume

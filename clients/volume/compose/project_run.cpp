@@ -26,16 +26,16 @@ constexpr std::chrono::seconds kMaxDockerSilence{10};
 }  // namespace
 
 ProjectRun::ProjectRun(const HostOptions& host, const ComposeOptions& options,
-                       ContainerWatch& watch, WorkloadSurroundings surroundings,
-                       FailureStreak failures)
+                       ContainerWatch& watch, WorkloadSurroundings surroundings, HostState& state)
     : host_(host),
+      exits_(state.exits),
       watch_(watch),
       surroundings_(std::move(surroundings)),
       setup_(host, options, watch),
       admission_(host, options, watch),
-      states_(host.supervision.restarts, surroundings_.can_work),
+      states_(host.supervision.restarts, surroundings_.cluster.can_work),
       definition_(host.directory),
-      status_{.failures = failures},
+      status_{.failures = state.failures},
       job_([&watch] { watch.wake(); }) {}
 
 SteadyTime ProjectRun::round(bool must_stop) {
@@ -61,7 +61,7 @@ SteadyTime ProjectRun::round(bool must_stop) {
     changes_ = news.changes;
     std::chrono::milliseconds stop_time = kComposeStopTime;
     for (const Container& each : containers_) stop_time += each.stop_timeout;
-    status_.stop_timeout = std::max(stop_time, kDefaultStopTimeout);
+    status_.stop_timeout = std::max(stop_time, child::kDefaultStopTimeout);
   }
   if (!is_stop_due) advance(news);
   const SteadyTime now = SteadyTime::clock::now();
@@ -99,7 +99,7 @@ void ProjectRun::end_job(const Result<void>& result) {
     phase_ = Phase::running;
     sound_since_ = SteadyTime::clock::now();
     if (const std::string& url = host_.supervision.health_url; !url.empty())
-      health_ = std::make_unique<HealthCheck>(url, surroundings_.can_work);
+      health_ = std::make_unique<child::HealthCheck>(url, surroundings_.cluster.can_work);
   }
 }
 
@@ -130,7 +130,7 @@ void ProjectRun::supervise(const DockerNews& news) {
   ProjectState project = states_.judge(admission_.record(), containers_, news.stopped, now);
   is_unsettled_ = project.is_unsettled;
   if (health_ && project.state == RunState::running) {
-    const HealthRecord checks = health_->record();
+    const child::HealthRecord checks = health_->record();
     project.state = checks.state();
     if (project.state != RunState::running) project.problem = health_->failure();
     if (project.state == RunState::unhealthy)
@@ -153,7 +153,8 @@ void ProjectRun::supervise(const DockerNews& news) {
     if (project.state != RunState::running) sound_since_ = now;
     // A user who stops a service takes the matter in hand.
     const bool was_tended = std::exchange(is_tended_by_user_, project.is_tended_by_user);
-    if ((is_tended_by_user_ && !was_tended) || now - sound_since_ >= FailureStreak::kLongestPause)
+    if ((is_tended_by_user_ && !was_tended) ||
+        now - sound_since_ >= child::FailureStreak::kLongestPause)
       status_.failures = {};
     // Nodes of every release fail the status for this state, and quote the problem.
     if (const std::string& hazard = admission_.hazards().problem();
@@ -188,22 +189,24 @@ void ProjectRun::bear_silence(const DockerNews& news) {
   const bool is_running = has_processes(watch_.known());
   report(is_running ? state_without_docker() : RunState::exited, news.problem);
   const bool is_long = SteadyTime::clock::now() - news.heard_at >= kMaxDockerSilence;
-  if (status_.gives_up || (is_running && !is_long) || !surroundings_.has_successor()) return;
+  if (status_.gives_up || (is_running && !is_long) ||
+      !surroundings_.cluster.find_successors().has_ready)
+    return;
   spdlog::warn("{} Leaving the volume to a standby.", news.problem);
   status_.gives_up = true;
 }
 
 void ProjectRun::note_failure(Phase next, std::string problem, std::uint8_t exit_code) {
   const SteadyTime now = SteadyTime::clock::now();
-  FailureStreak& failures = status_.failures;
-  failures.add(child::since_boot(), {}, exit_code);
-  host_.exits->add(exit_code, problem);
+  child::FailureStreak& failures = status_.failures;
+  failures.add(child::since_boot(), exit_code);
+  exits_.add(exit_code, problem);
   phase_ = next;
   judged_state_ = RunState::exited;
   sound_since_ = now;
-  retry_at_ =
-      now + (has_bad_files_ ? std::min<FailureStreak::Millis>(failures.pause(), kBadFilesPause)
-                            : failures.pause());
+  retry_at_ = now + (has_bad_files_
+                         ? std::min<child::FailureStreak::Millis>(failures.pause(), kBadFilesPause)
+                         : failures.pause());
   if (!has_bad_files_ || problem != last_failure_) {
     spdlog::warn("Failures in a row on this host: {}. The next start is in {} s. {}",
                  failures.count(),
@@ -216,8 +219,8 @@ void ProjectRun::note_failure(Phase next, std::string problem, std::uint8_t exit
 bool ProjectRun::may_retry() {
   if (SteadyTime::clock::now() < retry_at_) return false;
   const bool has_failed_here = std::exchange(retry_at_, {}) != SteadyTime();
-  is_leaving_ = has_failed_here && !has_bad_files_ && status_.failures.ends_turn() &&
-                surroundings_.has_successor();
+  is_leaving_ = has_failed_here && !has_bad_files_ && status_.failures.has_ended_turn() &&
+                surroundings_.cluster.find_successors().has_ready_untried;
   if (is_leaving_) spdlog::warn("Leaving the volume, so that another host tries the project.");
   return !is_leaving_;
 }

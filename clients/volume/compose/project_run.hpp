@@ -6,12 +6,12 @@
 
 #include <memory>
 
+#include "clients/child/health_check.hpp"
 #include "clients/volume/compose/background_job.hpp"
 #include "clients/volume/compose/container_admission.hpp"
 #include "clients/volume/compose/definition_watch.hpp"
 #include "clients/volume/compose/service_states.hpp"
-#include "clients/volume/host/health_check.hpp"
-#include "clients/volume/host/hosted_application.hpp"
+#include "clients/volume/host/host_state.hpp"
 #include "clients/volume/host/workload.hpp"
 
 namespace quorate::volume {
@@ -19,9 +19,9 @@ namespace quorate::volume {
 struct ProjectStatus {
   ApplicationReport report = {.state = ApplicationReport::State::starting};
   std::string problem = {};
-  FailureStreak failures = {};
+  child::FailureStreak failures = {};
   // What its containers may take to stop, one after another.
-  std::chrono::milliseconds stop_timeout = kDefaultStopTimeout;
+  std::chrono::milliseconds stop_timeout = child::kDefaultStopTimeout;
   // Another host should try.
   bool gives_up = false;
 };
@@ -30,7 +30,7 @@ class ProjectRun {
  public:
   // The references outlive it.
   ProjectRun(const HostOptions& host, const ComposeOptions& options, ContainerWatch& watch,
-             WorkloadSurroundings surroundings, FailureStreak failures);
+             WorkloadSurroundings surroundings, HostState& state);
 
   // Call it at each change of the watch, and at the time that it returns.
   SteadyTime round(bool must_stop);
@@ -67,13 +67,14 @@ class ProjectRun {
   void report(ApplicationReport::State state, std::string problem);
 
   const HostOptions& host_;
+  child::ExitLog& exits_;
   ContainerWatch& watch_;
   const WorkloadSurroundings surroundings_;
   ProjectSetup setup_;
   ContainerAdmission admission_;
   ServiceStates states_;
   DefinitionWatch definition_;
-  std::unique_ptr<HealthCheck> health_;
+  std::unique_ptr<child::HealthCheck> health_;
   ProjectStatus status_;
   Phase phase_ = Phase::down;
   ApplicationReport::State judged_state_ = ApplicationReport::State::starting;

@@ -10,7 +10,7 @@ using ServiceState = ApplicationReport::State;
 // Docker tells that a user has stopped a container only after it has told of the exit.
 constexpr std::chrono::milliseconds kStopEventTime{500};
 // If this process was paused, the rest of that time does not count.
-constexpr HealthRecord::Millis kMaxJudgedTime{3'000};
+constexpr child::HealthRecord::Millis kMaxJudgedTime{3'000};
 
 void note_state(ProjectState& project, ServiceState state, const std::string& service,
                 const std::string& what) {
@@ -27,7 +27,7 @@ void note_state(ProjectState& project, ServiceState state, const std::string& se
 ProjectState ServiceStates::judge(const ProjectRecord& record,
                                   const std::vector<Container>& containers,
                                   const ContainerIds& stopped, SteadyTime now) {
-  const auto time = std::chrono::floor<HealthRecord::Millis>(now - judged_at_.value_or(now));
+  const auto time = std::chrono::floor<child::HealthRecord::Millis>(now - judged_at_.value_or(now));
   judged_at_ = now;
   ProjectState project;
   std::map<std::string, Run> runs;
@@ -63,9 +63,9 @@ ProjectState ServiceStates::judge(const ProjectRecord& record,
   return project;
 }
 
-void ServiceStates::judge_running(const Container& container, Run& run, HealthRecord::Millis time,
-                                  ProjectState& project) const {
-  using Check = HealthRecord::Check;
+void ServiceStates::judge_running(const Container& container, Run& run,
+                                  child::HealthRecord::Millis time, ProjectState& project) const {
+  using Check = child::HealthRecord::Check;
   if (container.health == "starting")
     note_state(project, ServiceState::starting, container.service,
                "has not passed its health check yet.");

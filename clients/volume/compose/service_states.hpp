@@ -7,10 +7,10 @@
 #include <functional>
 
 #include "base/util/waiting.hpp"
+#include "clients/child/health_record.hpp"
 #include "clients/volume/compose/container_cgroups.hpp"
 #include "clients/volume/compose/containers.hpp"
 #include "clients/volume/compose/project_record.hpp"
-#include "clients/volume/host/health_record.hpp"
 #include "protocol/reports/application_report.hpp"
 
 namespace quorate::volume {
@@ -44,12 +44,12 @@ class ServiceStates {
   // One run of one container.
   struct Run {
     std::optional<SteadyTime> seen_exited_at = {};
-    HealthRecord health = {};
+    child::HealthRecord health = {};
     // Docker's checks up to this one may have failed through the cluster's fault.
     std::int64_t excused_checks = 0;
   };
 
-  void judge_running(const Container& container, Run& run, HealthRecord::Millis time,
+  void judge_running(const Container& container, Run& run, child::HealthRecord::Millis time,
                      ProjectState& project) const;
   void judge_ended(const Container& container, bool is_stopped, ProjectState& project);
 

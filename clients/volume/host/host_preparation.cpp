@@ -11,7 +11,6 @@
 namespace quorate::volume {
 
 Result<void> prepare_host(ApiClient& server, HostOptions& options) {
-  if (auto resumed = resume_host(options, server.options); !resumed) return resumed;
   const Result<std::filesystem::path> directory = VolumeMount::prepare(options.directory);
   if (!directory) return fail(directory);
   options.directory = *directory;

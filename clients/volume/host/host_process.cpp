@@ -17,26 +17,30 @@
 #include "clients/volume/host/standby.hpp"
 #include "clients/volume/host/volume_opening.hpp"
 #include "clients/volume/link/live_hosts.hpp"
+#include "protocol/databases/database_names.hpp"
 
 namespace quorate::volume {
 namespace {
 
 class HostProcess {
  public:
-  HostProcess(ApiClient& server, HostOptions& options, Workload* workload)
-      : server_(server), options_(options), workload_(workload) {}
+  HostProcess(ApiClient& server, const HostOptions& options, HostState& state, Workload* workload)
+      : server_(server), options_(options), state_(state), workload_(workload) {}
 
   // Returns the exit code.
   int run() {
     Result<OwnershipEnd> end = stand_by_and_own();
     has_failed_ = !end;
+    // The leader would take a standby that leaves with failures for a host that has just failed.
+    tried_failures_ = 0;
     lease_.leave();
     application_.deliver_responses();
     if (end && end->kind != OwnershipEnd::Kind::exited) {
-      options_.yields = end->kind == OwnershipEnd::Kind::moved;
-      options_.stays_stuck_until = watch_->stays_stuck_until();
+      state_.yields = end->kind == OwnershipEnd::Kind::moved;
+      state_.stays_stuck_until = watch_->stays_stuck_until();
       application_.prepare_restart();
-      if (auto stopped = restart_host(options_, server_.options); !stopped) end = fail(stopped);
+      if (auto stopped = restart_host(options_, state_, server_.options); !stopped)
+        end = fail(stopped);
     }
     application_.prepare_exit(end.has_value());
     return end ? end->exit_code : report_failure(end.error().message);
@@ -93,17 +97,18 @@ class HostProcess {
     return {};
   }
 
-  std::optional<bool> can_be_succeeded() const {
-    return has_successor(cluster_, link_->address(), lease_.owner().mount);
+  std::optional<child::Successors> successors() const {
+    return find_successors(cluster_, link_->address(), lease_.owner().mount);
   }
 
-  // Otherwise, a single failure much later would get the longest pause.
+  // Otherwise, this host would get no try at a later fault.
   void forget_mended_failures() {
     constexpr std::chrono::seconds kMendedCheckPause{2};
-    if (options_.failures.count() == 0 || fuse::Clock::now() < mended_check_due_) return;
+    if (state_.failures.count() == 0 || fuse::Clock::now() < mended_check_due_) return;
     if (has_sound_application(cluster_, link_->address())) {
       spdlog::info("The command works on another host, so its failures here no longer count.");
-      options_.failures = {};
+      state_.failures = {};
+      tried_failures_ = 0;
     }
     mended_check_due_ = fuse::Clock::now() + kMendedCheckPause;
   }
@@ -132,10 +137,13 @@ class HostProcess {
 
   std::string problem() const { return join_problems({probe_->problem(), application_.problem()}); }
 
-  // If no standby is ready, any may try, so that the status shows why it fails.
+  // If no standby is better, any may try, so that the status shows why it fails.
   bool holds_back() const {
-    return !problem().empty() &&
-           has_other_ready_standby(cluster_, link_->address(), lease_.owner().mount);
+    const LiveHost own{.id = database_id_text(lease_.owner().mount),
+                       .problem = problem(),
+                       .has_tried = tried_failures_ != 0};
+    return (own.has_tried || !own.problem.empty()) &&
+           has_better_standby(cluster_, link_->address(), own);
   }
 
   Result<void> open() {
@@ -158,15 +166,18 @@ class HostProcess {
     follower_ = create_follower(cache_, link_.emplace(cluster_, volume->address),
                                 std::bind_front(&HostProcess::check_followed_state, this));
     standby_.emplace(parts(), *follower_,
-                     StandbyOptions{.yields = options_.yields,
+                     StandbyOptions{.yields = state_.yields,
                                     .started_at = started_at,
                                     .check_host = [this] { return tend_standby(); },
                                     .holds_back = [this] { return holds_back(); }});
     probe_.emplace(cache_.path);
     watch_.emplace(
         lease_, application_.rounds(),
-        OwnerWatch::Link{.steps = link_->stuck_steps(), .stays_until = options_.stays_stuck_until},
-        [this] { return can_be_succeeded(); }, [this] { return probe_->stalled_for(); });
+        OwnerWatch::Link{.steps = link_->stuck_steps(), .stays_until = state_.stays_stuck_until},
+        [this] {
+          return successors().transform([](const auto& found) { return found.has_ready; });
+        },
+        [this] { return probe_->stalled_for(); });
     return opening.persist([this] { return lease_.start([this] { return describe(); }); });
   }
 
@@ -177,10 +188,13 @@ class HostProcess {
     MountReport report{.directory = options_.directory, .mode = "exclusive", .databases = 1};
     report.volume = link_->address().id;
     const bool is_owner = is_owner_;
-    if (!is_owner) report.mode = "standby";
+    if (!is_owner) {
+      report.mode = "standby";
+      report.application.failures = tried_failures_;
+    }
     if (options_.floating_address) report.address = options_.floating_address->text();
     report.problem = problem();
-    report.exits = options_.exits->list();
+    report.exits = state_.exits.list();
     if (is_owner) {
       report.application = application_.report(!probe_->problem().empty());
       // Such as a port that is taken. The host's exit code stands in for the command's.
@@ -199,11 +213,12 @@ class HostProcess {
   }
 
   ApiClient& server_;
-  HostOptions& options_;
+  const HostOptions& options_;
+  HostState& state_;
   Workload* const workload_;
   child::SignalRelay& signals_ = child::SignalRelay::of_process();
   LocalApplication application_{options_, workload_,
-                                [this] { return can_be_succeeded().value_or(false); }};
+                                [this] { return successors().value_or(child::Successors()); }};
   ClusterClient cluster_{*server_.nodes(), server_.options.authorization, signals_.is_cancelled()};
   fuse::MountLease lease_{cluster_, options_.lease};
   VolumeCache cache_;
@@ -219,6 +234,9 @@ class HostProcess {
   VolumeState followed_;
   bool is_rewound_ = false;
   bool must_reopen_ = false;
+  // Not 0 while this standby has had its try at a workload that keeps failing.
+  std::atomic<std::uint32_t> tried_failures_ =
+      state_.failures.has_ended_turn() ? state_.failures.count() : 0;
   std::atomic<bool> is_owner_ = false;
   std::atomic<bool> has_failed_ = false;
   // Other threads may use ownership_ from then on.
@@ -228,10 +246,14 @@ class HostProcess {
 }  // namespace
 
 // Threads of libfuse may wait in the kernel for ever, so nothing is destroyed.
-void run_host(ApiClient& server, HostOptions& options, Workload* workload) {
-  if (auto prepared = prepare_host(server, options); !prepared)
-    exit_at_once(report_failure(prepared.error().message));
-  HostProcess process(server, options, workload);
+void run_host(ApiClient& server, HostOptions options, const CreateWorkload& create_workload) {
+  child::SignalRelay::of_process();
+  HostState state;
+  Result<void> prepared = resume_host(options, state, server.options);
+  if (prepared) prepared = prepare_host(server, options);
+  if (!prepared) exit_at_once(report_failure(prepared.error().message));
+  const std::unique_ptr<Workload> workload = create_workload(options, state);
+  HostProcess process(server, options, state, workload.get());
   exit_at_once(process.run());
 }
 

@@ -62,13 +62,13 @@ struct RestartHead {
   bool yields = false;
   bool is_of_root = false;
   bool keeps_members = false;
-  FailureStreak failures = {};
+  child::FailureStreak failures = {};
   fuse::Millis stays_stuck_until{0};
   Descriptors inherited = {};
 };
 
 // Each exit follows the texts, as its time, its code, a space, its cause and a NUL.
-std::string texts_of_exits(const ExitLog& exits) {
+std::string texts_of_exits(const child::ExitLog& exits) {
   std::string bytes;
   for (const auto& [at_ms, exit_code, cause] : exits.list()) {
     bytes += std::to_string(at_ms) + ' ' + std::to_string(exit_code) + ' ' +
@@ -77,7 +77,7 @@ std::string texts_of_exits(const ExitLog& exits) {
   return bytes;
 }
 
-void read_exits(std::istream& file, ExitLog& exits) {
+void read_exits(std::istream& file, child::ExitLog& exits) {
   std::int64_t at_ms = 0;
   int exit_code = 0;
   for (std::string cause; std::getline((file >> at_ms >> exit_code).ignore(), cause, '\0');)
@@ -86,15 +86,16 @@ void read_exits(std::istream& file, ExitLog& exits) {
 
 }  // namespace
 
-Result<void> restart_host(const HostOptions& options, const ClientOptions& client) {
+Result<void> restart_host(const HostOptions& options, const HostState& state,
+                          const ClientOptions& client) {
   flush_log();
   const child::SignalRelay& signals = child::SignalRelay::of_process();
   RestartHead head{.first_blocked = signals.hold_for_exec(),
-                   .yields = options.yields,
+                   .yields = state.yields,
                    .is_of_root = client.is_of_root,
                    .keeps_members = client.keeps_members,
-                   .failures = options.failures,
-                   .stays_stuck_until = options.stays_stuck_until,
+                   .failures = state.failures,
+                   .stays_stuck_until = state.stays_stuck_until,
                    .inherited = inherited_descriptors()};
   if (signals.is_stop_requested() || signals.has_relayed_stop()) return {};
   ::prctl(PR_GET_NAME, head.process_name.data());
@@ -103,7 +104,7 @@ Result<void> restart_host(const HostOptions& options, const ClientOptions& clien
        {client.url, client.authorities, client.authorization, options.directory.native(),
         options.cache.native(), options.working_directory.native()})
     bytes += text + '\0';
-  bytes += texts_of_exits(*options.exits);
+  bytes += texts_of_exits(state.exits);
   close_own_descriptors_at_exec();
   const OwnedDescriptor file(::memfd_create("restart", 0));
   if (::write(file.get(), bytes.data(), bytes.size()) != std::ssize(bytes))
@@ -120,7 +121,7 @@ bool is_restarted_host() {
   return std::getenv(child::kRestartVariable) != nullptr;
 }
 
-Result<void> resume_host(HostOptions& options, ClientOptions& client) {
+Result<void> resume_host(HostOptions& options, HostState& state, ClientOptions& client) {
   const char* const number = std::getenv(child::kRestartVariable);
   if (number == nullptr) {
     note_inherited_descriptors();
@@ -141,11 +142,11 @@ Result<void> resume_host(HostOptions& options, ClientOptions& client) {
     *path = text;
   }
   if (!file) return fail(ErrorCode::io_error, "Cannot read the state for standing by again.");
-  read_exits(file, *options.exits);
+  read_exits(file, state.exits);
   inherited_descriptors() = head.inherited;
-  options.yields = head.yields;
-  options.failures = head.failures;
-  options.stays_stuck_until = head.stays_stuck_until;
+  state.yields = head.yields;
+  state.failures = head.failures;
+  state.stays_stuck_until = head.stays_stuck_until;
   ::prctl(PR_SET_NAME, head.process_name.data());
   child::SignalRelay::of_process().set_first_blocked(head.first_blocked);
   return {};

@@ -7,14 +7,16 @@
 
 #include "clients/cpp/api_client.hpp"
 #include "clients/volume/host/host_options.hpp"
+#include "clients/volume/host/host_state.hpp"
 
 namespace quorate::volume {
 
 // Returns only if it fails, or if a stop has been requested.
-Result<void> restart_host(const HostOptions& options, const ClientOptions& client);
+Result<void> restart_host(const HostOptions& options, const HostState& state,
+                          const ClientOptions& client);
 
 bool is_restarted_host();
 // Restores what restart_host() has passed on, if this process was restarted. Error: io_error.
-Result<void> resume_host(HostOptions& options, ClientOptions& client);
+Result<void> resume_host(HostOptions& options, HostState& state, ClientOptions& client);
 
 }  // namespace quorate::volume

@@ -4,24 +4,12 @@
 // Threads: that of the protocol. Calls return promptly, except for write_back() and unmount().
 #pragma once
 
-#include <spdlog/spdlog.h>
-
 #include <optional>
 #include <string>
 
 #include "clients/volume/relay/response_gate.hpp"
 
 namespace quorate::volume {
-
-inline constexpr std::chrono::milliseconds kDefaultStopTimeout{30'000};
-// A killed process that outlasts this waits in the kernel, as for a disk that hangs. It runs no
-// more code, and loses the volume's files when the ownership ends.
-inline constexpr std::chrono::seconds kMaxKillTime{5};
-
-inline void warn_of_kill(std::chrono::milliseconds stop_timeout) {
-  spdlog::warn("The command has not ended {:g} s after it was asked to, so it is killed.",
-               std::chrono::duration<double>(stop_timeout).count());
-}
 
 class HostedApplication {
  public:
@@ -47,10 +35,8 @@ class HostedApplication {
   virtual bool gives_up() const { return false; }
   // Whether clients cannot reach it, and a standby is ready to do better. It may block briefly.
   virtual bool should_move() { return false; }
-  // Asks the command to end.
+  // Asks the command to end. If it has not by its stop timeout, poll() returns a code anyway.
   virtual void terminate() = 0;
-  // From then until the kill.
-  virtual std::chrono::milliseconds stop_timeout() const { return kDefaultStopTimeout; }
   // Afterwards, none of its processes runs any more code. May be called at any time, and again.
   virtual void kill() = 0;
   // After kill(): whether they are gone, and so have closed their files.

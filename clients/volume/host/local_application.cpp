@@ -140,8 +140,7 @@ Result<void> LocalApplication::start(VolumeTree& tree, Shipper& shipper, Respons
            lease_left().count() > 0;
   };
   return workload_->start({.lease_left = lease_left,
-                           .can_work = can_work,
-                           .has_successor = has_successor_,
+                           .cluster = {.can_work = can_work, .find_successors = find_successors_},
                            .fuse_device = mount_.device(),
                            .open_files = open_files_});
 }
@@ -183,7 +182,7 @@ bool LocalApplication::should_move() {
   if (!address_.is_cut_off() || fuse::Clock::now() < successor_check_due_ || poll_stop_request())
     return false;
   successor_check_due_ = fuse::Clock::now() + kMoveCheckPause;
-  return has_successor_();
+  return find_successors_().has_ready;
 }
 
 void LocalApplication::terminate() {
@@ -213,7 +212,7 @@ void LocalApplication::keep_responses() {
 void LocalApplication::deliver_responses() {
   if (!keeps_responses_) return;
   announce("The volume is free. Delivering the last responses.");
-  poll_until(fuse::Clock::now() + stop_timeout(), kDeliveryPause, [this] {
+  poll_until(fuse::Clock::now() + workload_->stop_timeout(), kDeliveryPause, [this] {
     poll_stop_request();
     return !has_responses();
   });

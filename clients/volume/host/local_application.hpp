@@ -27,8 +27,8 @@ class LocalApplication final : public HostedApplication {
   // The options and the workload outlive it. That is null to mount only. Create it before any other
   // thread.
   LocalApplication(const HostOptions& options, Workload* workload,
-                   std::function<bool()> has_successor)
-      : options_(options), workload_(workload), has_successor_(std::move(has_successor)) {}
+                   std::function<child::Successors()> find_successors)
+      : options_(options), workload_(workload), find_successors_(std::move(find_successors)) {}
 
   // It gets a beat from each poll_stop_request().
   StallWatch& rounds() { return rounds_; }
@@ -49,9 +49,6 @@ class LocalApplication final : public HostedApplication {
   bool gives_up() const override { return workload_ != nullptr && workload_->gives_up(); }
   bool should_move() override;
   void terminate() override;
-  std::chrono::milliseconds stop_timeout() const override {
-    return workload_ != nullptr ? workload_->stop_timeout() : kDefaultStopTimeout;
-  }
   void kill() override {
     if (workload_ != nullptr) workload_->kill();
   }
@@ -76,7 +73,7 @@ class LocalApplication final : public HostedApplication {
 
   const HostOptions& options_;
   Workload* const workload_;
-  const std::function<bool()> has_successor_;
+  const std::function<child::Successors()> find_successors_;
   const ServiceManager manager_ = ServiceManager::take_from_environment();
   const rlimit open_files_ = child::raise_open_files();
   child::SignalRelay& signals_ = child::SignalRelay::of_process();

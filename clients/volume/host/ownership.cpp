@@ -5,6 +5,7 @@
 #include <thread>
 #include <utility>
 
+#include "clients/child/supervisor.hpp"
 #include "clients/volume/kernel/sqlite_recovery.hpp"
 
 namespace quorate::volume {
@@ -68,13 +69,13 @@ Result<OwnershipEnd> Ownership::serve() {
 }
 
 Result<OwnershipEnd> Ownership::supervise() {
-  std::optional<SteadyTime> kill_at;
+  bool is_moving = false;
   for (bool was_valid = true;; std::this_thread::sleep_for(kSupervisionPause)) {
     if (auto tended = tend(); !tended) return fail(tended);
     const Result<std::optional<int>> code = host_.application.poll();
     if (!code) return fail(code);
     if (code->has_value()) {
-      if (kill_at) break;
+      if (is_moving) break;
       return OwnershipEnd{.exit_code = **code};
     }
     if (host_.application.gives_up()) break;
@@ -84,14 +85,11 @@ Result<OwnershipEnd> Ownership::supervise() {
                                            : "Frozen until the lease is renewed.");
     }
     const bool is_asked = shipper_->state().is_move_requested;
-    if (!kill_at && (is_asked || host_.application.should_move())) {
+    if (!is_moving && (is_asked || host_.application.should_move())) {
       host_.application.announce(is_asked ? "Leaving the volume, for a move or a restore."
                                           : "Leaving the volume, since clients cannot reach it.");
       host_.application.terminate();
-      kill_at = fuse::Clock::now() + host_.application.stop_timeout();
-    } else if (kill_at && fuse::Clock::now() >= *kill_at) {
-      warn_of_kill(host_.application.stop_timeout());
-      break;
+      is_moving = true;
     }
   }
   return OwnershipEnd{.kind = OwnershipEnd::Kind::moved};
@@ -104,7 +102,7 @@ Result<void> Ownership::flush() {
   is_killed_ = true;
   if (!obeys(VolumeRule::ship_before_release)) return {};
   bool is_gone = false;
-  const auto is_gone_or_stuck = [&, stuck_at = fuse::Clock::now() + kMaxKillTime] {
+  const auto is_gone_or_stuck = [&, stuck_at = fuse::Clock::now() + child::kMaxKillTime] {
     is_gone = application.is_gone();
     return is_gone || fuse::Clock::now() >= stuck_at;
   };

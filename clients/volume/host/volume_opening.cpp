@@ -35,7 +35,7 @@ ImportOptions import_options_of(const HostOptions& options) {
                        .cache = options.cache,
                        .lease = options.lease,
                        .local_patterns = options.local_patterns};
-  if (options.gather) result.gather = std::bind_front(options.gather, options.directory);
+  if (options.gather) result.gather = std::bind_front(options.gather, options);
   return result;
 }
 

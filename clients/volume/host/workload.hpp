@@ -11,6 +11,7 @@
 #include <optional>
 #include <string>
 
+#include "clients/child/supervised_command.hpp"
 #include "clients/volume/sync/follower.hpp"
 #include "protocol/reports/application_report.hpp"
 
@@ -20,10 +21,7 @@ namespace quorate::volume {
 struct WorkloadSurroundings {
   // Nothing of the workload may run after this time, until it grows again.
   std::function<std::chrono::milliseconds()> lease_left;
-  // See HealthCheck.
-  std::function<bool()> can_work;
-  // Whether a standby could take over. It may block briefly.
-  std::function<bool()> has_successor;
+  child::ClusterQuestions cluster;
   // See CommandOptions.
   int fuse_device = -1;
   rlimit open_files = {};
@@ -46,11 +44,12 @@ class Workload {
   virtual Result<std::optional<int>> poll() = 0;
   virtual bool gives_up() const = 0;
   virtual void terminate() = 0;
-  virtual std::chrono::milliseconds stop_timeout() const = 0;
   virtual void kill() = 0;
   virtual bool is_gone() = 0;
   virtual void close() = 0;
 
+  // From a request to end until the kill.
+  virtual std::chrono::milliseconds stop_timeout() const = 0;
   // Whether the thread is one of those that end with the ownership.
   virtual bool contains(pid_t thread) const = 0;
   // See MountReport.

@@ -15,7 +15,8 @@ std::optional<LiveHost> live_host_in(const JsonTree& host) {
                   .directory = host.value("directory", ""),
                   .lag_ms = host.value("lag_ms", std::int64_t{0}),
                   .address = host.value("address", ""),
-                  .problem = host.value("problem", "")};
+                  .problem = host.value("problem", ""),
+                  .has_tried = json_number(json_field(host, "application"), "failures") != 0};
 }
 
 // Returns an empty object if the attempt fails.
@@ -40,21 +41,30 @@ LiveHosts live_hosts_in(const JsonTree& volume) {
   return hosts;
 }
 
-std::optional<bool> has_successor(const ClusterClient& cluster, const VolumeAddress& volume,
-                                  MountId mount) {
+std::optional<child::Successors> find_successors(const ClusterClient& cluster,
+                                                 const VolumeAddress& volume, MountId mount) {
   const JsonTree described = try_to_describe(cluster, volume);
   if (described.empty()) return std::nullopt;
   const LiveHosts hosts = live_hosts_in(described);
-  return hosts.owner_id == database_id_text(mount) &&
-         std::ranges::any_of(hosts.standbys, &LiveHost::can_take_over);
+  child::Successors found;
+  for (const LiveHost& host : hosts.standbys) {
+    if (hosts.owner_id != database_id_text(mount) || !host.is_current()) continue;
+    found.has_ready |= host.problem.empty();
+    found.has_untried |= !host.has_tried;
+    found.has_ready_untried |= host.problem.empty() && !host.has_tried;
+  }
+  return found;
 }
 
-bool has_other_ready_standby(const ClusterClient& cluster, const VolumeAddress& volume,
-                             MountId mount) {
-  return std::ranges::any_of(live_hosts_in(try_to_describe(cluster, volume)).standbys,
-                             [own = database_id_text(mount)](const LiveHost& host) {
-                               return host.id != own && host.can_take_over();
-                             });
+bool has_better_standby(const ClusterClient& cluster, const VolumeAddress& volume,
+                        const LiveHost& own) {
+  const auto rank = [](const LiveHost& host) {
+    return std::pair(host.has_tried, !host.problem.empty());
+  };
+  return std::ranges::any_of(
+      live_hosts_in(try_to_describe(cluster, volume)).standbys, [&](const LiveHost& host) {
+        return host.id != own.id && host.is_current() && rank(host) < rank(own);
+      });
 }
 
 bool is_live_owner(const ClusterClient& cluster, const VolumeAddress& volume, MountId mount) {

@@ -5,20 +5,23 @@
 #include <string>
 #include <vector>
 
+#include "clients/child/supervisor.hpp"
 #include "clients/volume/link/cluster_volume.hpp"
 
 namespace quorate::volume {
 
 struct LiveHost {
   std::string id;
-  std::string host;
-  std::string directory;
+  std::string host = {};
+  std::string directory = {};
   std::int64_t lag_ms = 0;
   // See MountReport.
   std::string address = {};
   std::string problem = {};
+  // The workload has kept failing on this standby, and has not worked anywhere since.
+  bool has_tried = false;
 
-  bool can_take_over() const { return lag_ms < kMaxSuccessorLagMs && problem.empty(); }
+  bool is_current() const { return lag_ms < kMaxSuccessorLagMs; }
 };
 
 struct LiveHosts {
@@ -30,14 +33,14 @@ struct LiveHosts {
 
 LiveHosts live_hosts_in(const JsonTree& volume);
 
-// Whether this mount owns the volume, and a standby is ready to take it over. Makes
-// one short attempt, and returns nullopt if that fails.
-std::optional<bool> has_successor(const ClusterClient& cluster, const VolumeAddress& volume,
-                                  MountId mount);
-// Whether a standby besides this mount is ready to. Makes one such attempt, and returns false if
+// There are none unless this mount owns the volume. Makes one short attempt, and returns nullopt if
 // that fails.
-bool has_other_ready_standby(const ClusterClient& cluster, const VolumeAddress& volume,
-                             MountId mount);
+std::optional<child::Successors> find_successors(const ClusterClient& cluster,
+                                                 const VolumeAddress& volume, MountId mount);
+// Whether another standby should go first: an untried one, or else one that is ready. Makes one
+// such attempt, and returns false if that fails.
+bool has_better_standby(const ClusterClient& cluster, const VolumeAddress& volume,
+                        const LiveHost& own);
 // Whether this mount is reporting as the owner. Makes one such attempt, and returns false if that
 // fails.
 bool is_live_owner(const ClusterClient& cluster, const VolumeAddress& volume, MountId mount);

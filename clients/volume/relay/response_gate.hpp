@@ -6,8 +6,8 @@
 
 #include <tuple>
 
-#include "clients/volume/relay/run_permit.hpp"
 #include "clients/volume/kernel/wal_mirrors.hpp"
+#include "clients/volume/relay/run_permit.hpp"
 #include "protocol/volumes/volume_rules.hpp"
 
 namespace quorate::volume {

@@ -8,7 +8,7 @@
 
 #include "protocol/reports/application_report.hpp"
 
-namespace quorate::volume {
+namespace quorate::child {
 
 class HealthRecord {
  public:
@@ -60,4 +60,4 @@ class HealthRecord {
   Millis failing_for_{0};
 };
 
-}  // namespace quorate::volume
+}  // namespace quorate::child

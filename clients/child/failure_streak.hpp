@@ -1,5 +1,5 @@
-// The failures of a command on this host, since it last ran well. Each pause is a share of the
-// streak's age. So hosts that take turns slow down together.
+// The failures of a workload on this host, since it last ran well. Each pause is a share of the
+// streak's age.
 //
 // Times are by since_boot(). It is passed on as bytes when the host restarts.
 #pragma once
@@ -8,18 +8,17 @@
 #include <chrono>
 #include <cstdint>
 
-namespace quorate::volume {
+namespace quorate::child {
 
 class FailureStreak {
  public:
   using Millis = std::chrono::milliseconds;
 
-  // A command that has worked for so long ends the streak.
   static constexpr Millis kLongestPause{60'000};
 
-  void add(Millis now, Millis worked_for, std::uint8_t exit_code = 0) {
+  void add(Millis now, std::uint8_t exit_code) {
     exit_code_ = exit_code;
-    if (worked_for >= kLongestPause || now - last_at_ > kMemory) count_ = 0;
+    if (now - last_at_ > kMemory) count_ = 0;
     if (count_++ == 0) first_at_ = now;
     last_at_ = now;
   }
@@ -30,10 +29,8 @@ class FailureStreak {
   Millis pause() const {
     return std::clamp((last_at_ - first_at_) / kAgeShare, kShortestPause, kLongestPause);
   }
-  // Whether another host should try now.
-  bool ends_turn() const { return count_ % kFailuresInTurn == 0; }
-  // Whether every host that could try has had its turn.
-  bool is_in_later_turn() const { return count_ > kFailuresInTurn; }
+  // Whether this host has had its try.
+  bool has_ended_turn() const { return count_ >= kFailuresInTurn; }
 
  private:
   static constexpr std::uint32_t kFailuresInTurn = 3;
@@ -49,4 +46,4 @@ class FailureStreak {
   Millis last_at_{0};
 };
 
-}  // namespace quorate::volume
+}  // namespace quorate::child

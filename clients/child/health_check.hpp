@@ -10,9 +10,9 @@
 
 #include "base/util/checked_mutex.hpp"
 #include "base/util/waiting.hpp"
-#include "clients/volume/host/health_record.hpp"
+#include "clients/child/health_record.hpp"
 
-namespace quorate::volume {
+namespace quorate::child {
 
 // Returns what is wrong with it, or an empty text.
 std::string health_url_problem(const std::string& url);
@@ -40,4 +40,4 @@ class HealthCheck {
   std::jthread thread_;
 };
 
-}  // namespace quorate::volume
+}  // namespace quorate::child

@@ -12,7 +12,7 @@
 #include "base/util/unix_time.hpp"
 #include "protocol/reports/application_report.hpp"
 
-namespace quorate::volume {
+namespace quorate::child {
 
 class ExitLog {
  public:
@@ -34,4 +34,4 @@ class ExitLog {
   std::vector<ApplicationExit> exits_ GUARDED_BY(mutex_);
 };
 
-}  // namespace quorate::volume
+}  // namespace quorate::child

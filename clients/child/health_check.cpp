@@ -1,4 +1,4 @@
-#include "clients/volume/host/health_check.hpp"
+#include "clients/child/health_check.hpp"
 
 #include <spdlog/spdlog.h>
 
@@ -8,7 +8,7 @@
 
 #include "base/http/http_fetch.hpp"
 
-namespace quorate::volume {
+namespace quorate::child {
 namespace {
 
 constexpr std::chrono::milliseconds kHealthPause{1'000};
@@ -65,4 +65,4 @@ SteadyTime HealthCheck::check() {
   return now + kHealthPause;
 }
 
-}  // namespace quorate::volume
+}  // namespace quorate::child
