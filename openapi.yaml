@@ -3793,7 +3793,7 @@ paths:
             application/json:
               schema:
                 $ref: '#/components/schemas/MountReceipt'
-              example: {is_leader: true}
+              example: {is_leader: true, accepts_projects: true}
         '400':
           $ref: '#/components/responses/BadRequest'
         '401':
@@ -8669,6 +8669,12 @@ components:
           description: The latest exits of the application on this host that nobody had asked for.
           items:
             $ref: '#/components/schemas/ReportedExit'
+        projects:
+          type: array
+          maxItems: 100
+          description: The Compose projects of an owner, with at most 400 services in all.
+          items:
+            $ref: '#/components/schemas/VolumeProject'
     ReportedExit:
       type: object
       description: An exit, as its host reports it.
@@ -8697,6 +8703,9 @@ components:
         is_leader:
           type: boolean
           description: Whether the server that responds is the leader. If not, it has forwarded the report.
+        accepts_projects:
+          type: boolean
+          description: Whether a report may have `projects`. A node of release 1.0 omits it.
     MountInfo:
       type: object
       description: A mount, as of its last report.
@@ -8782,6 +8791,55 @@ components:
         problem:
           type: string
           description: What is wrong with an owner's application, or why a standby could not run it. Absent if nothing is.
+        projects:
+          type: array
+          description: The first 100 Compose projects of an owner. Absent if it has none.
+          items:
+            $ref: '#/components/schemas/VolumeProject'
+    VolumeProject:
+      type: object
+      description: A Compose project in a volume.
+      properties:
+        name:
+          type: string
+          maxLength: 80
+          description: Its name in Compose.
+        path:
+          type: string
+          maxLength: 80
+          description: Its directory, from the volume's top, which itself is `.`.
+        state:
+          type: string
+          maxLength: 16
+          description: '`starting`, `running`, `unhealthy`, `exited`, `finished` or `stopped`. Later releases may add states.'
+        failures:
+          type: integer
+          format: int64
+          minimum: 0
+          maximum: 4294967295
+          description: How often it has failed in a row on this host.
+        problem:
+          type: string
+          maxLength: 300
+          description: What is wrong with it. Absent if nothing is.
+        services:
+          type: array
+          maxItems: 400
+          description: Its services.
+          items:
+            $ref: '#/components/schemas/ProjectService'
+    ProjectService:
+      type: object
+      description: A service of a Compose project.
+      properties:
+        name:
+          type: string
+          maxLength: 80
+          description: Its name.
+        state:
+          type: string
+          maxLength: 16
+          description: As that of a project, or `paused`.
     VolumeApplication:
       type: object
       description: The command of a volume's owner.

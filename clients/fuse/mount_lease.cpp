@@ -43,6 +43,21 @@ std::string reportable(std::string_view problem, std::size_t max_bytes) {
   return line;
 }
 
+std::vector<ProjectReport> reportable(std::vector<ProjectReport> projects) {
+  projects.resize(std::min(projects.size(), ProjectReport::kMostListed));
+  std::size_t room = ProjectReport::kMostServices;
+  for (ProjectReport& each : projects) {
+    each.services.resize(std::min(each.services.size(), room));
+    room -= each.services.size();
+    each.name = reportable(each.name, ProjectReport::kMaxNameBytes);
+    each.path = reportable(each.path, ProjectReport::kMaxNameBytes);
+    each.problem = reportable(each.problem, ProjectReport::kMaxProblemBytes);
+    for (ServiceReport& service : each.services)
+      service.name = reportable(service.name, ProjectReport::kMaxNameBytes);
+  }
+  return projects;
+}
+
 void add_health(JsonTree& body, const MountReport& report) {
   if (report.is_cache_full) body["is_cache_full"] = true;
   add_application(body, report.application);
@@ -79,6 +94,7 @@ NodeRequest MountLease::report(bool is_leaving) const {
                 {"leaving", is_leaving}};
   if (now.volume != 0) body["volume"] = database_id_text(now.volume);
   add_health(body, now);
+  if (sends_projects_ && !is_leaving) add_projects(body, reportable(std::move(now.projects)));
   return {.method = "PUT",
           .path = "/v1/mounts/" + database_id_text(owner_.mount),
           .body = to_text(body),
@@ -132,6 +148,8 @@ Clock::time_point MountLease::send_report() {
   const Millis sent = child::since_boot();
   const Result<std::string> response = link_.try_for_body(report(false));
   is_failing_ = !response;
+  sends_projects_ = json_field(JsonTree::parse(response.value_or(""), nullptr, false),
+                               "accepts_projects") == true;
   is_at_follower_ = response && !is_of_leader(*response);
   if (!response) {
     if (is_in_outage() && !std::exchange(has_logged_outage_, true))

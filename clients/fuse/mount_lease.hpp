@@ -68,6 +68,8 @@ class MountLease {
   std::atomic<Clock::time_point> heard_at_;
   std::atomic<bool> is_failing_ = false;
   std::atomic<bool> is_at_follower_ = false;
+  // During a rolling upgrade, a node of 1.0 would refuse a report with projects.
+  std::atomic<bool> sends_projects_ = false;
   // Only the reporting thread uses it.
   bool has_logged_outage_ = false;
   std::vector<std::jthread> threads_;

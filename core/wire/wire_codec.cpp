@@ -206,10 +206,17 @@ void fields(auto& visit, Like<ApplicationReport> auto& m) {
 void fields(auto& visit, Like<ApplicationExit> auto& m) {
   visit(m.at_ms, m.exit_code, m.cause);
 }
+void fields(auto& visit, Like<ServiceReport> auto& m) {
+  visit(m.name, m.state);
+}
+void fields(auto& visit, Like<ProjectReport> auto& m) {
+  visit(m.name, m.path, m.state, m.failures, m.problem, m.services);
+}
 void fields(auto& visit, Like<MountReport> auto& m) {
   visit(m.id, m.user, m.host, m.directory, m.mode, m.databases, m.lag_ms, m.locks, m.is_leaving,
         m.silent_ms, m.volume, m.application, m.is_cache_full, m.is_successor, m.address, m.problem,
         m.exits);
+  if (visit.version() >= kVersionOfMeaning) visit(m.projects);
 }
 void fields(auto& visit, Like<MountsCall> auto& m) {
   visit(m.report, m.id, m.succeeds);

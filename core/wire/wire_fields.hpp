@@ -261,7 +261,8 @@ void fields(auto& visit, Like<Entry> auto& m) {
 
 // Stored catalogs and their changes have this version, or 0.
 inline constexpr std::uint8_t kVersionOfVolumes = 21;
-// An idempotency key has two digests, and a transaction says whether it is a dump.
+// An idempotency key has two digests, a transaction says whether it is a dump, and a host's report
+// has its projects.
 inline constexpr std::uint8_t kVersionOfMeaning = 23;
 
 void fields(auto& visit, Like<DatabaseInfo> auto& m) {

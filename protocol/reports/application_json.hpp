@@ -14,4 +14,18 @@ inline void add_application(JsonTree& host, const ApplicationReport& application
                          {"failures", application.failures}};
 }
 
+inline void add_projects(JsonTree& host, const std::vector<ProjectReport>& projects) {
+  for (const ProjectReport& project : projects) {
+    JsonTree json{{"name", project.name},
+                  {"path", project.path},
+                  {"state", project.state},
+                  {"failures", project.failures},
+                  {"services", JsonTree::array()}};
+    if (!project.problem.empty()) json["problem"] = project.problem;
+    for (const auto& [name, state] : project.services)
+      json["services"].push_back({{"name", name}, {"state", state}});
+    host["projects"].push_back(std::move(json));
+  }
+}
+
 }  // namespace quorate

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace quorate {
 
@@ -37,6 +38,32 @@ struct ApplicationExit {
   std::int64_t at_ms = 0;
   std::uint8_t exit_code = 0;
   std::string cause = {};
+};
+
+struct ServiceReport {
+  std::string name = {};
+  // As that of a project, or "paused".
+  std::string state = {};
+};
+
+// One Compose project of a volume.
+struct ProjectReport {
+  static constexpr std::size_t kMostListed = 100;
+  // In all listed projects together.
+  static constexpr std::size_t kMostServices = 400;
+  static constexpr std::size_t kMaxNameBytes = 80;
+  static constexpr std::size_t kMaxStateBytes = 16;
+  static constexpr std::size_t kMaxProblemBytes = 300;
+
+  std::string name = {};
+  // From the volume's top, which itself is ".".
+  std::string path = {};
+  // "starting", "running", "unhealthy", "exited", "finished" or "stopped".
+  std::string state = {};
+  // In a row.
+  std::uint32_t failures = 0;
+  std::string problem = {};
+  std::vector<ServiceReport> services = {};
 };
 
 // In the order of the states. They are part of the API.

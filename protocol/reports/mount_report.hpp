@@ -53,6 +53,8 @@ struct MountReport {
   std::string problem = {};
   // The latest on this host, also from its earlier ownerships, oldest first.
   std::vector<ApplicationExit> exits = {};
+  // Of an owner with --compose.
+  std::vector<ProjectReport> projects = {};
 
   // Such a report stays listed for a minute, since its host is often just started again.
   bool is_of_failed_host() const { return is_leaving && application.failures != 0; }

@@ -69,7 +69,7 @@ HandlerResult put_mount(const ClusterServices& services, const HttpRequest& requ
   if (!recorded) co_return fail(recorded);
   const std::string& own = services.running.config().member.id;
   const bool leads = own.empty() || services.process.cluster.known_status().leader == own;
-  co_return HttpResponse{.body = to_text({{"is_leader", leads}})};
+  co_return HttpResponse{.body = to_text({{"is_leader", leads}, {"accepts_projects", true}})};
 }
 
 }  // namespace quorate

@@ -59,25 +59,51 @@ Result<ApplicationExit> expect_exit(const JsonPointer& place, JsonValue& value) 
   return exit;
 }
 
-Result<std::vector<ApplicationExit>> expect_exits(const JsonPointer& place, JsonValue& value) {
-  JsonValue::Array* const items = value.as<JsonValue::Array>();
-  if (items == nullptr) return wrong_type(place, value, "an array");
-  if (items->size() > ApplicationExit::kMostKept)
-    return too_large(place, "has too many items", ApplicationExit::kMostKept);
-  std::vector<ApplicationExit> exits;
-  for (JsonValue& item : *items) {
-    Result<ApplicationExit> exit = expect_exit(place.at(exits.size()), item);
-    if (!exit) return fail(exit);
-    exits.push_back(std::move(*exit));
+template <typename Item, Result<Item> (*ExpectItem)(const JsonPointer&, JsonValue&)>
+Result<std::vector<Item>> expect_reported(const JsonPointer& place, JsonValue& value,
+                                          std::size_t most) {
+  JsonValue::Array* const given = value.as<JsonValue::Array>();
+  if (given == nullptr) return wrong_type(place, value, "an array");
+  if (given->size() > most) return too_large(place, "has too many items", most);
+  std::vector<Item> items;
+  for (JsonValue& each : *given) {
+    Result<Item> item = ExpectItem(place.at(items.size()), each);
+    if (!item) return fail(item);
+    items.push_back(std::move(*item));
   }
-  return exits;
+  return items;
+}
+
+Result<ServiceReport> expect_service(const JsonPointer& place, JsonValue& value) {
+  ServiceReport service;
+  const Result<void> decoded =
+      decode_fields(place, value,
+                    {{"name", service.name, expect_label, ProjectReport::kMaxNameBytes},
+                     {"state", service.state, expect_label, ProjectReport::kMaxStateBytes}});
+  if (!decoded) return fail(decoded);
+  return service;
+}
+
+Result<ProjectReport> expect_project(const JsonPointer& place, JsonValue& value) {
+  ProjectReport project;
+  const Result<void> decoded =
+      decode_fields(place, value,
+                    {{"name", project.name, expect_label, ProjectReport::kMaxNameBytes},
+                     {"path", project.path, expect_label, ProjectReport::kMaxNameBytes},
+                     {"state", project.state, expect_label, ProjectReport::kMaxStateBytes},
+                     {"failures", project.failures, expect_integer, 0, UINT32_MAX},
+                     {"problem", project.problem, expect_label, ProjectReport::kMaxProblemBytes},
+                     {"services", project.services, expect_reported<ServiceReport, expect_service>,
+                      ProjectReport::kMostServices}});
+  if (!decoded) return fail(decoded);
+  return project;
 }
 
 }  // namespace
 
 Result<MountReport> decode_mount_report(const HttpRequest& request) {
   // No setting may end a lease.
-  const JsonLimits limits{.depth = 4, .values = 1'000};
+  const JsonLimits limits{.depth = 6, .values = 2'500};
   const Result<MountId> id = parse_mount_id(request.path_arguments.front(), "The id of a mount");
   if (!id) return fail(id);
   MountReport report{.id = *id, .user = request.context.user};
@@ -95,7 +121,10 @@ Result<MountReport> decode_mount_report(const HttpRequest& request) {
                    {"is_cache_full", report.is_cache_full, expect_boolean},
                    {"address", report.address, expect_label, kMaxLabelBytes},
                    {"problem", report.problem, expect_label, kMaxProblemBytes},
-                   {"exits", report.exits, expect_exits}});
+                   {"exits", report.exits, expect_reported<ApplicationExit, expect_exit>,
+                    ApplicationExit::kMostKept},
+                   {"projects", report.projects, expect_reported<ProjectReport, expect_project>,
+                    ProjectReport::kMostListed}});
   if (!decoded) return fail(decoded);
   const JsonPointer root;
   if (std::ranges::find(kMountModes, report.mode) == kMountModes.end())

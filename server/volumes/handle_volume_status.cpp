@@ -23,6 +23,7 @@ JsonTree volume_host_json(const MountReport& host) {
                 {"lag_ms", host.lag_ms},
                 {"is_silent", is_silent(host)}};
   add_application(json, host.application);
+  add_projects(json, host.projects);
   if (!host.address.empty()) json["address"] = host.address;
   if (!host.problem.empty()) json["problem"] = host.problem;
   return json;

@@ -219,7 +219,8 @@ inline std::vector<MessageBody> sample_calls() {
                                      .application = {.state = ApplicationReport::State::exited,
                                                      .exit_code = 3,
                                                      .failures = 4},
-                                     .exits = {{.at_ms = 5, .exit_code = 3, .cause = "c"}}},
+                                     .exits = {{.at_ms = 5, .exit_code = 3, .cause = "c"}},
+                                     .projects = {{.name = "p", .services = {{.name = "s"}}}}},
                .id = 2},
            SettingsCall{{{"backup-to", "here"}, {"jwt-keys", std::nullopt}}},
            WriteCall{.transaction = sample_commands()}}) {

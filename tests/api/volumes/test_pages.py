@@ -282,7 +282,7 @@ def test_a_mount_is_listed_until_it_leaves(server, mount):
 
     mount.who = tenant(server, "reporter", **{mount.name: "read"})
     report = {"host": "web1", "directory": "/mnt/db", "mode": "shared", "databases": 2, "lag_ms": 3, "locks": ["a"]}
-    assert must(mount.report(**report)) == {"is_leader": True}
+    assert must(mount.report(**report)) == {"is_leader": True, "accepts_projects": True}
     assert [each | {"silent_ms": 0} for each in listed()] == [
         {"id": mount.id, "user": "reporter", **report, "is_silent": False, "silent_ms": 0}]
     assert_problem(server.put(f"/v1/mounts/{mount.id}", {"mode": "shared", "leaving": True}), 403, "not_permitted")
