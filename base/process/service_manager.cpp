@@ -77,6 +77,10 @@ void ServiceManager::report_stopping() const {
   send("STOPPING=1\nSTATUS=Stopping.");
 }
 
+void ServiceManager::ask_for_time(std::chrono::microseconds time) const {
+  send("EXTEND_TIMEOUT_USEC=" + std::to_string(time.count()));
+}
+
 // With the time, Type=notify-reload can tell this reload from an earlier one.
 void ServiceManager::report_reloading() const {
   const auto now = std::chrono::duration_cast<std::chrono::microseconds>(

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -26,6 +27,8 @@ class ServiceManager {
   bool report_status(std::string_view status) const;
   bool report_ready(std::string_view status) const;
   void report_stopping() const;
+  // A start or a stop that is under way may take this much longer.
+  void ask_for_time(std::chrono::microseconds time) const;
   void report_reloading() const;
   void report_reloaded() const;
 

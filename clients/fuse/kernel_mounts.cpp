@@ -1,5 +1,6 @@
 #include "clients/fuse/kernel_mounts.hpp"
 
+#include <mntent.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
 
@@ -7,6 +8,7 @@
 #include <cerrno>
 #include <charconv>
 #include <cstring>
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -44,6 +46,18 @@ std::optional<dev_t> device_at(const std::filesystem::path& path) {
 bool is_quorate_mount(const std::filesystem::path& path) {
   const std::string start = std::to_string(kernel_mount_id(path)) + ' ';
   return child::line_after("/proc/self/mountinfo", start).contains(" - fuse.quorate ");
+}
+
+std::vector<MountedFileSystem> list_mounted() {
+  std::vector<MountedFileSystem> all;
+  const std::unique_ptr<FILE, int (*)(FILE*)> table(::setmntent("/proc/self/mounts", "re"),
+                                                    ::endmntent);
+  std::array<char, 2 * PATH_MAX> texts{};
+  for (mntent each{};
+       table && ::getmntent_r(table.get(), &each, texts.data(), texts.size()) != nullptr;)
+    all.push_back({.directory = each.mnt_dir,
+                   .is_of_quorate = std::string_view(each.mnt_type) == "fuse.quorate"});
+  return all;
 }
 
 }  // namespace quorate::fuse

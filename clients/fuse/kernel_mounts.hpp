@@ -8,6 +8,7 @@
 
 #include <filesystem>
 #include <optional>
+#include <vector>
 
 namespace quorate::fuse {
 
@@ -21,5 +22,13 @@ std::optional<dev_t> device_at(const std::filesystem::path& path);
 
 // Returns whether the topmost mount was made by `quorate mount` or `quorate run`.
 bool is_quorate_mount(const std::filesystem::path& path);
+
+struct MountedFileSystem {
+  std::filesystem::path directory;
+  bool is_of_quorate = false;
+};
+
+// Returns all that this process sees.
+std::vector<MountedFileSystem> list_mounted();
 
 }  // namespace quorate::fuse

@@ -21,8 +21,8 @@ awaitable<Result<PendingBase>> read_past_volume(const ClusterServices& services,
       writer_of_past(services, {.name = volume.served->name, .moment = moment});
   if (!copy) {
     co_return fail(ErrorCode::precondition_failed, ErrorReason::volume_not_ready,
-                   "A restore requires a continuous backup, and this server has no --backup-to, or "
-                   "its backups are paused.");
+                   "A restore requires a continuous backup, which is not set up, or is paused. "
+                   "`quorate config set backup-to DIR` starts it.");
   }
   Result<PendingBase> base =
       PendingBase::for_restore(services.process, request, {.max_bytes = volume.state.max_bytes});

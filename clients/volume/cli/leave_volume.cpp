@@ -5,7 +5,7 @@
 #include "clients/fuse/mount_point.hpp"
 #include "clients/volume/cli/running_owner.hpp"
 #include "clients/volume/cli/volume_call.hpp"
-#include "clients/volume/compose/project_moves.hpp"
+#include "clients/volume/compose/project_release.hpp"
 #include "clients/volume/copy/volume_export.hpp"
 #include "clients/volume/host/directory_guard.hpp"
 #include "clients/volume/host/path_checks.hpp"
@@ -75,7 +75,7 @@ Result<void> leave_volume(VolumeCall& call) {
     if (auto revoked = revoke_host_logins(call.server, call.name); !revoked)
       std::cerr << "quorate: The host's token is still valid. " << revoked.error().message << "\n";
   }
-  if (auto released = release_project(*directory); !released) {
+  if (auto released = release_projects(*directory); !released) {
     return refuse(
         released.error().message +
         " Do not start the project yet. Mend that, and repeat this command without --keep-files.");

@@ -2,7 +2,6 @@
 #include <fmt/chrono.h>
 #include <sys/stat.h>
 
-#include <filesystem>
 #include <iostream>
 
 #include "clients/volume/cli/volume_call.hpp"
@@ -36,24 +35,12 @@ bool print_listed_file(const std::string& name, const InodeRow& row) {
 
 Result<void> list_files(VolumeCall& call, const FoundVolume& volume) {
   PatientLink link(call.server.cluster(), volume.address);
-  InodeRow found{.id = kRootInode, .mode = S_IFDIR};
-  const auto path = std::filesystem::path("/" + call.path).lexically_normal().relative_path();
-  for (const std::filesystem::path& part : path) {
-    if (part.empty()) continue;
-    const InodeRow directory = std::exchange(found, {});
-    const auto take_first = [&](const std::string& name, const InodeRow& row) {
-      if (name == part.native()) found = row;
-      return false;
-    };
-    if (S_ISDIR(directory.mode) && part.native().size() <= kMaxNameBytes) {
-      const auto listed = link.list({.directory = directory.id, .from = part}, take_first);
-      if (!listed) return fail(listed);
-    }
-    if (found.id == 0)
-      return fail(ErrorCode::not_found, call.name + " has no " + escaped_name(call.path) + ".");
-  }
-  if (S_ISDIR(found.mode)) return link.list({.directory = found.id}, print_listed_file);
-  print_listed_file(call.path, found);
+  const Result<InodeRow> found = link.find(call.path);
+  if (!found) return fail(found);
+  if (found->id == 0)
+    return fail(ErrorCode::not_found, call.name + " has no " + escaped_name(call.path) + ".");
+  if (S_ISDIR(found->mode)) return link.list({.directory = found->id}, print_listed_file);
+  print_listed_file(call.path, *found);
   return {};
 }
 

@@ -16,6 +16,8 @@ constexpr std::chrono::seconds kMovePatience{120};
 constexpr std::chrono::milliseconds kMovePollPause{50};
 // A new leader knows a standby only from its next report.
 constexpr std::chrono::seconds kReportPatience{2};
+// A standby rehearses after each change of a project.
+constexpr std::chrono::seconds kReadinessPatience{10};
 
 std::string place_of(const LiveHost& host) {
   return host.host + ":" + host.directory;
@@ -75,9 +77,21 @@ Result<void> move_volume(VolumeCall& call, const FoundVolume& volume) {
     hosts = find_live_hosts(call);
     return !hosts || !chosen_standbys(call, hosts->standbys).empty();
   });
+  const auto is_ready = [](const LiveHost& host) { return host.problem.empty(); };
+  poll_until(SteadyTime::clock::now() + kReadinessPatience, kMovePollPause, [&] {
+    if (!hosts || chosen_standbys(call, hosts->standbys).empty() ||
+        std::ranges::any_of(chosen_standbys(call, hosts->standbys), is_ready))
+      return true;
+    hosts = find_live_hosts(call);
+    return false;
+  });
   if (!hosts) return fail(hosts);
   if (hosts->standbys.empty())
     return refuse("has no standby. Start `quorate run` on another host.");
+  if (const LiveHost& first = hosts->standbys.front();
+      call.to.empty() && std::ranges::none_of(hosts->standbys, is_ready))
+    return refuse("has no standby that is ready, so nothing has moved. On " +
+                  escaped_name(first.host) + ": " + escaped_name(first.problem));
   PatientLink link(call.server.cluster(), volume.address);
   const Result<std::string> successor =
       call.to.empty() ? std::string() : name_successor(call, *hosts, link);

@@ -10,16 +10,19 @@
 
 namespace quorate::volume {
 
+Result<void> confirm_restore(const VolumeCall& call, const std::string& effect) {
+  if (call.is_confirmed) return {};
+  if (::isatty(STDIN_FILENO) == 0)
+    return fail(ErrorCode::precondition_failed,
+                "There is no terminal to ask at. Add --yes to restore " + call.name + ".");
+  if (confirm_by_name(effect, call.name)) return {};
+  return fail(ErrorCode::precondition_failed, "Nothing was restored.");
+}
+
 Result<void> restore_volume(VolumeCall& call) {
-  const auto refuse = [](std::string why) {
-    return fail(ErrorCode::precondition_failed, std::move(why));
-  };
-  if (!call.is_confirmed && ::isatty(STDIN_FILENO) == 0)
-    return refuse("There is no terminal to ask at. Add --yes to restore " + call.name + ".");
   const std::string effect = "This restarts the application with the files of " + call.at +
                              ", and keeps a fork of the volume " + call.name + " as it is now.";
-  if (!call.is_confirmed && !confirm_by_name(effect, call.name))
-    return refuse("Nothing was restored.");
+  if (auto confirmed = confirm_restore(call, effect); !confirmed) return confirmed;
   // A read is retried on all nodes, and so finds one that serves.
   const bool was_running = find_live_hosts(call).value_or(LiveHosts()).owner.has_value();
   std::cout << "restoring " << call.name << "; an interruption does not cancel that" << std::endl;

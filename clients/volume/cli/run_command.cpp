@@ -15,7 +15,7 @@
 #include "clients/volume/cli/supervision_options.hpp"
 #include "clients/volume/cli/unfenced_command.hpp"
 #include "clients/volume/compose/compose_workload.hpp"
-#include "clients/volume/compose/project_moves.hpp"
+#include "clients/volume/compose/project_import.hpp"
 #include "clients/volume/copy/originals.hpp"
 #include "clients/volume/host/command_workload.hpp"
 #include "clients/volume/host/host_process.hpp"
@@ -116,7 +116,7 @@ Result<void> prepare_workload(RunFlags& flags) {
     return {};
   }
   host.gather = [&flags](const volume::HostOptions& prepared, const volume::ClaimImport& claim) {
-    return volume::gather_project(prepared.directory, prepared, flags.compose, claim);
+    return volume::gather_projects(prepared, flags.compose, claim);
   };
   flags.compose.is_for_service = flags.is_service;
   return volume::check_compose_host(host, !is_under_systemd && !volume::is_restarted_host());

@@ -20,7 +20,7 @@ struct VolumeCall : ServerFlags {
   std::string to;
   bool is_confirmed = false;
   bool keeps_files = false;
-  // What `export` saves; empty for all.
+  // What `export` saves, or `restore` takes back; empty for all.
   std::vector<std::string> chosen_paths;
 };
 
@@ -28,5 +28,8 @@ Result<void> leave_volume(VolumeCall& call);
 Result<void> list_files(VolumeCall& call, const FoundVolume& volume);
 Result<void> move_volume(VolumeCall& call, const FoundVolume& volume);
 Result<void> restore_volume(VolumeCall& call);
+Result<void> restore_projects(VolumeCall& call);
+// Asks at the terminal, unless --yes is given.
+Result<void> confirm_restore(const VolumeCall& call, const std::string& effect);
 
 }  // namespace quorate::volume

@@ -54,7 +54,7 @@ Result<void> on_found_volume(VolumeCall& call) {
 
 Result<void> restore_if_found(VolumeCall& call) {
   auto found = find_volume(call.server.cluster(), call.name, end_of_patience());
-  if (found) return restore_volume(call);
+  if (found) return call.chosen_paths.empty() ? restore_volume(call) : restore_projects(call);
   if (found.error().reason == ErrorReason::unknown_database) {
     found.error().message += " If it was deleted, run `quorate db create " + call.name +
                              " --from " + call.name + " --at " + call.at + "`.";
@@ -116,6 +116,12 @@ void add_commands_to(CLI::App& group, std::function<int()>& chosen) {
       ->check(emptiness_problem);
   CLI::App& restore =
       named(add("restore", "Put a volume back as it was, and keep a fork of it", restore_if_found));
+  restore
+      .add_option("paths", call->chosen_paths,
+                  "Only the Compose projects in these directories of the volume, with their "
+                  "images, while the others run. Requires root, on the owner.")
+      ->type_name("PATH")
+      ->check(emptiness_problem);
   add_point_in_time(restore, *call)->required();
   restore.add_flag("--yes", call->is_confirmed,
                    "Do not ask for a confirmation. Required without a terminal.");

@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <sstream>
 
+#include "clients/volume/compose/project_record.hpp"
+
 namespace quorate::volume {
 
 Result<std::set<std::string>> read_accepted_outside(const ProjectDirectory& directory,
                                                     const std::set<std::string>& given) {
-  const Result<std::string> text = directory.read_file(kAcceptedOutsideName);
+  const Result<std::string> text = directory.at(kTopPath).read_file(kAcceptedOutsideName);
   if (!text) return fail(text);
   std::set<std::string> accepted = given;
   std::istringstream lines(*text);
@@ -26,7 +28,7 @@ Result<void> keep_accepted_outside(const ProjectDirectory& directory,
   kept->insert(given.begin(), given.end());
   std::string text;
   for (const std::string& each : *kept) text += each + '\n';
-  return directory.replace_file(kAcceptedOutsideName, text);
+  return directory.at(kTopPath).replace_file(kAcceptedOutsideName, text);
 }
 
 }  // namespace quorate::volume

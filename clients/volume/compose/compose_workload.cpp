@@ -1,7 +1,5 @@
 #include "clients/volume/compose/compose_workload.hpp"
 
-#include <spdlog/spdlog.h>
-
 #include <cstdlib>
 #include <utility>
 
@@ -9,19 +7,19 @@
 #include "clients/child/lease_clock.hpp"
 #include "clients/child/signal_relay.hpp"
 #include "clients/volume/compose/project_readiness.hpp"
-#include "clients/volume/compose/project_run.hpp"
+#include "clients/volume/compose/project_set.hpp"
 #include "clients/volume/host/directory_guard.hpp"
 
 namespace quorate::volume {
 namespace {
 
-constexpr std::chrono::seconds kReadyCheckPause{10};
-constexpr std::chrono::seconds kUnreadyCheckPause{1};
 // The clock's jitter is no renewal.
 constexpr std::chrono::milliseconds kLeastRenewal{10};
+// Without containers, a stop waits this long for the projects to note the user's last commands.
+constexpr std::chrono::seconds kMaxRecordingTime{3};
 
-// The main thread only talks to the fence, and reads what the other threads have found. A standby's
-// thread and an owner's may each wait for Docker.
+// The main thread only talks to the fence, and reads what the other threads have found. Those of a
+// standby and an owner may each wait for Docker.
 class ComposeWorkload final : public Workload {
  public:
   ComposeWorkload(const HostOptions& host, HostState& state, const ComposeOptions& options)
@@ -30,39 +28,33 @@ class ComposeWorkload final : public Workload {
   Result<void> stand_by() override {
     if (watch_) return {};
     watch_.emplace(host_.directory);
-    readiness_.emplace(host_.directory);
-    standby_thread_ = std::jthread(std::bind_front(&ComposeWorkload::stay_ready, this));
+    readiness_.emplace(host_, *watch_);
+    is_watching_ = true;
     return {};
   }
 
-  void follow(Follower& follower) override EXCLUDES(mutex_) {
+  void follow(Follower& follower) override {
     if (!std::exchange(is_guarded_, true)) guard_directory(host_.directory);
-    const Result<void> watched = watch_->check_progress();
-    const std::optional<std::string> text =
-        follower.read_file(kProjectRecordName, kMaxProjectRecordBytes);
-    MutexLock lock(mutex_);
-    if (!watched) unreadiness_ = watched.error().message;
-    if (!text || std::exchange(record_text_, *text) == *text) return;
-    lock.unlock();
-    watch_->wake();
+    readiness_->follow(follower.files());
   }
 
   void reap_others() override { child::reap_other_children(); }
 
-  Result<void> start(WorkloadSurroundings surroundings) override EXCLUDES(mutex_) {
+  Result<void> start(WorkloadSurroundings surroundings) override {
     if (auto started = fence_.start(surroundings.fuse_device); !started) return started;
     lease_left_ = surroundings.lease_left;
     renew();
-    standby_thread_.request_stop();
     readiness_->cancel();
     // Nothing that has started before may continue on the directory beneath.
     watch_->give_to(nullptr);
     watch_->give_to(&fence_);
-    run_.emplace(host_, options_, *watch_, std::move(surroundings), state_);
-    const MutexLock lock(mutex_);
-    status_ = run_->status();
-    owner_thread_ = std::jthread(std::bind_front(&ComposeWorkload::run_project, this));
+    projects_.emplace(host_, options_, *watch_, surroundings, state_.exits);
+    is_started_ = true;
     return {};
+  }
+
+  void prepare_reading(InodeId inode, pid_t thread) override {
+    if (is_started_) projects_->prepare_reading(inode, thread);
   }
 
   Result<std::optional<int>> poll() override {
@@ -70,34 +62,39 @@ class ComposeWorkload final : public Workload {
     if (fence_.has_ended())
       return fail(ErrorCode::io_error, "The containers' fence has ended, so they are killed.");
     if (auto watched = watch_->check_progress(); !watched) return fail(watched);
-    state_.failures = status().failures;
+    const ProjectSetStatus status = projects_->status();
+    state_.failures = status.failures;
+    state_.failed_project = status.failed_project;
+    const std::chrono::milliseconds now = child::since_boot();
     child::Observation seen{.stop_timeout = stop_timeout()};
     if (is_terminated_ || child::SignalRelay::of_process().is_stop_requested())
       seen.request = child::Observation::Request::stop;
-    if (must_stop_ && is_gone()) seen.condition = child::Observation::Condition::ended;
-    const child::Decision decision = supervisor_.step(child::since_boot(), seen);
+    if (stopped_at_ && (status.has_stopped || now - *stopped_at_ >= kMaxRecordingTime) && is_gone())
+      seen.condition = child::Observation::Condition::ended;
+    const child::Decision decision = supervisor_.step(now, seen);
     if (decision.action == child::Decision::Action::terminate) {
-      must_stop_ = true;
-      watch_->wake();
+      stopped_at_ = now;
+      projects_->stop();
     }
     if (decision.action != child::Decision::Action::end) return std::nullopt;
-    if (decision.is_overdue) child::warn_of_kill(seen.stop_timeout);
-    return decision.is_overdue ? EXIT_FAILURE : EXIT_SUCCESS;
+    const bool is_overdue = decision.is_overdue && !is_gone();
+    if (is_overdue) child::warn_of_kill(seen.stop_timeout);
+    return is_overdue ? EXIT_FAILURE : EXIT_SUCCESS;
   }
 
-  bool gives_up() const override { return status().gives_up; }
+  bool gives_up() const override { return is_started_ && projects_->status().gives_up; }
 
   void terminate() override { is_terminated_ = true; }
 
   std::chrono::milliseconds stop_timeout() const override {
-    return host_.supervision.stop_timeout.value_or(status().stop_timeout);
+    return host_.supervision.stop_timeout.value_or(is_started_ ? projects_->status().stop_timeout
+                                                               : child::kDefaultStopTimeout);
   }
 
   // The fence does the same, but it may be paused or dead.
   void kill() override {
-    if (!run_) return;
-    owner_thread_.request_stop();
-    run_->cancel();
+    if (!is_started_) return;
+    projects_->cancel();
     watch_->give_to(nullptr);
     fence_.end();
   }
@@ -105,19 +102,19 @@ class ComposeWorkload final : public Workload {
   bool is_gone() override { return !watch_ || !has_processes(watch_->known()); }
   void close() override {}
   bool contains(pid_t thread) const override {
-    return watch_ && is_in_container(thread, watch_->known());
+    return is_watching_ && is_in_container(thread, watch_->known());
   }
-  ApplicationReport report() const override { return status().report; }
+  ApplicationReport report() const override { return summary()->report; }
+  std::vector<ProjectReport> projects() const override { return summary()->projects; }
 
-  std::string problem() const override EXCLUDES(mutex_) {
-    const MutexLock lock(mutex_);
-    return status_ ? status_->problem : unreadiness_;
+  std::string problem() const override {
+    if (is_started_) return summary()->problem;
+    return is_watching_ ? readiness_->problem() : kUnrehearsed;
   }
 
  private:
-  ProjectStatus status() const EXCLUDES(mutex_) {
-    const MutexLock lock(mutex_);
-    return status_.value_or(ProjectStatus());
+  std::shared_ptr<const ProjectsSummary> summary() const {
+    return is_started_ ? projects_->summary() : std::make_shared<ProjectsSummary>();
   }
 
   // The clock is read first, so that a pause in between cannot extend the lease.
@@ -127,70 +124,22 @@ class ComposeWorkload final : public Workload {
     if (std::chrono::abs(end - lease_end_) >= kLeastRenewal) fence_.renew(lease_end_ = end);
   }
 
-  void stay_ready(const std::stop_token& stop) EXCLUDES(mutex_) {
-    while (!stop.stop_requested()) {
-      const DockerNews news = watch_->news();
-      const Result<void> ready = news.problem.empty()
-                                     ? check_readiness(stop)
-                                     : fail(ErrorCode::node_unavailable, news.problem);
-      const std::string problem = ready ? "" : ready.error().message;
-      MutexLock lock(mutex_);
-      if (std::exchange(unreadiness_, problem) != problem && !stop.stop_requested())
-        spdlog::info("{}", ready ? "This host is ready to run the project." : problem);
-      lock.unlock();
-      watch_->wait_for_change(
-          news.changes, SteadyTime::clock::now() + (ready ? kReadyCheckPause : kUnreadyCheckPause));
-    }
-  }
-
-  Result<void> check_readiness(const std::stop_token& stop) EXCLUDES(mutex_) {
-    const Result<std::vector<Container>> containers = inspect_containers(watch_->list());
-    if (!containers) return fail(containers);
-    // An owner must first note a container's policy.
-    for (const Container& each : *containers) {
-      if (stop.stop_requested()) return {};
-      if (auto switched = switch_off_restarts(each); !switched) return switched;
-    }
-    MutexLock lock(mutex_);
-    // Every host would fail at a damaged one, and the owner says so.
-    const ProjectRecord record = ProjectRecord::parse(record_text_).value_or(ProjectRecord());
-    lock.unlock();
-    return readiness_->check(record);
-  }
-
-  void run_project(const std::stop_token& stop) EXCLUDES(mutex_) {
-    while (!stop.stop_requested()) {
-      const std::uint64_t changes = watch_->news().changes;
-      const SteadyTime due = run_->round(must_stop_);
-      MutexLock lock(mutex_);
-      status_ = run_->status();
-      lock.unlock();
-      watch_->wait_for_change(changes, due);
-    }
-    // The last round may have begun a job.
-    run_->cancel();
-  }
-
   const HostOptions& host_;
   HostState& state_;
   const ComposeOptions& options_;
   ContainerFence fence_;
+  // Other threads may use these once the flag after them is set.
   std::optional<ContainerWatch> watch_;
   std::optional<ProjectReadiness> readiness_;
-  std::optional<ProjectRun> run_;
+  std::atomic<bool> is_watching_ = false;
+  std::optional<ProjectSet> projects_;
+  std::atomic<bool> is_started_ = false;
   std::function<std::chrono::milliseconds()> lease_left_;
   std::chrono::milliseconds lease_end_{0};
   child::Supervisor supervisor_{false};
+  std::optional<std::chrono::milliseconds> stopped_at_;
   bool is_terminated_ = false;
   bool is_guarded_ = false;
-  std::atomic<bool> must_stop_ = false;
-  mutable Mutex mutex_;
-  std::string record_text_ GUARDED_BY(mutex_);
-  std::string unreadiness_ GUARDED_BY(mutex_);
-  // Set for an owner.
-  std::optional<ProjectStatus> status_ GUARDED_BY(mutex_);
-  std::jthread standby_thread_;
-  std::jthread owner_thread_;
 };
 
 }  // namespace

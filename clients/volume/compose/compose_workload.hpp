@@ -1,4 +1,4 @@
-// The workload of `quorate run --compose`: the project in the volume's directory.
+// The workload of `quorate run --compose`: the projects in the volume's directory.
 #pragma once
 
 #include <memory>

@@ -1,60 +1,56 @@
-// Checks each container of an owner, whether the host or the user has created it. It kills those
-// that must not run, switches Docker's restarts off, and keeps the project's record current.
+// Checks each container of a project, whether the host or the user has created it. It kills those
+// that must not run, switches Docker's restarts off, and records the others.
 //
 // Threads: one at a time. Calls block. One object serves one ownership.
 #pragma once
 
 #include "clients/volume/compose/hazard_watch.hpp"
-#include "clients/volume/compose/project_setup.hpp"
+#include "clients/volume/compose/project_context.hpp"
 
 namespace quorate::volume {
 
+// Adds the path to the service's inside or outside ones.
+void record_bind(const std::string& source, const std::filesystem::path& top,
+                 ServiceRecord& service);
+
+struct AdmissionTerms {
+  const ProjectDefinition& definition;
+  // See HazardWatch::admit().
+  bool is_takeover = false;
+  // The user means to start the new containers.
+  bool is_user_starting = false;
+};
+
 class ContainerAdmission {
  public:
-  // All outlive it.
-  ContainerAdmission(const HostOptions& host, const ComposeOptions& options, ContainerWatch& watch)
-      : host_(host),
-        options_(options),
-        watch_(watch),
-        directory_(host.directory),
-        hazards_(host, options) {}
+  ContainerAdmission(const ProjectContext& context, const ProjectDirectory& directory)
+      : context_(context), hazards_(context.host, context.options, directory) {}
 
-  // Until this is called, nothing is recorded. For `is_takeover`, see HazardWatch::admit(); it
-  // applies to the containers that exist now.
-  void adopt(const CreatedProject& project, bool is_takeover);
-  const ProjectRecord& record() const { return record_; }
-
-  // Returns the containers, each with the restart policy that it was created with.
-  Result<std::vector<Container>> survey();
-  // Why the last survey has killed a container, or would if it ran. Usually empty.
+  // Returns the containers, each with the restart policy that it was created with. The record gets
+  // the services of those that have its name.
+  Result<std::vector<Container>> survey(const std::vector<ListedContainer>& listed,
+                                        const AdmissionTerms& terms, ProjectRecord& record);
+  // Why the last survey has killed a container of the project, or would if it ran. Usually empty.
   const std::string& objection() const { return objection_; }
-  // Prepares for the user's next `up`, which takes effect with the next survey.
-  void expect(const ProjectDefinition& definition);
+  // Names a service that runs in the directory under another project's name. Usually empty.
+  const std::string& stranger() const { return stranger_; }
   HazardWatch& hazards() { return hazards_; }
 
  private:
-  Result<void> admit(const Container& container, ProjectRecord& record);
-  Result<void> tolerate(const Container& container) const;
-  Result<void> admit_mounts(const Container& container, ServiceRecord& service) const;
+  Result<void> admit(const Container& container, const AdmissionTerms& terms,
+                     ProjectRecord& record);
+  Result<void> tolerate(const Container& container, const ProjectRecord& record);
+  Result<void> admit_mounts(const Container& container, const ProjectDefinition& definition,
+                            ServiceRecord& service) const;
   void refuse_unfenced(const std::vector<Container>& containers);
-  Result<void> create_missing_volumes() const;
-  Result<void> store(ProjectRecord record);
+  void take_over_restarts(std::vector<Container>& containers);
 
-  const HostOptions& host_;
-  const ComposeOptions& options_;
-  ContainerWatch& watch_;
-  const ProjectDirectory directory_;
-  std::string project_;
-  // See ProjectDefinition.
-  std::map<std::string, std::string> volumes_;
-  std::map<std::string, ServiceDefinition> services_;
-  ProjectRecord record_;
+  const ProjectContext& context_;
   // By id.
   std::map<std::string, std::string> policies_;
   ContainerIds admitted_;
   std::string objection_;
-  std::string unreplicated_;
-  bool is_takeover_ = false;
+  std::string stranger_;
   HazardWatch hazards_;
 };
 

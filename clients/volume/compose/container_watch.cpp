@@ -9,6 +9,7 @@
 
 #include "base/util/unix_time.hpp"
 #include "clients/cpp/api_client.hpp"
+#include "clients/volume/compose/project_record.hpp"
 #include "clients/volume/host/path_checks.hpp"
 
 namespace quorate::volume {
@@ -20,18 +21,11 @@ constexpr std::chrono::milliseconds kDockerRetryPause{200};
 constexpr std::chrono::seconds kMaxPathSearchTime{10};
 constexpr std::size_t kMaxEventBytes = 4UL * 1024 * 1024;
 constexpr const char* kEventFilter =
-    R"({"type":["container","volume"],"event":["create","start","die","stop","kill","destroy",)"
-    R"("update","health_status","pause","unpause"]})";
+    R"({"type":["container","volume","network","image"],"event":["create","start","die","stop",)"
+    R"("kill","destroy","update","health_status","pause","unpause","delete","untag"]})";
 
 std::string docker_time(std::int64_t time_ns) {
   return fmt::format("{}.{:09}", time_ns / std::nano::den, time_ns % std::nano::den);
-}
-
-bool has_path_in(const ListedContainer& container, const std::filesystem::path& directory) {
-  return is_defined_in(container, directory) ||
-         std::ranges::any_of(container.mounts, [&](const ContainerMount& mount) {
-           return mount.volume.empty() && leads_into(mount.source, directory);
-         });
 }
 
 }  // namespace
@@ -51,43 +45,80 @@ ContainerWatch::ContainerWatch(std::filesystem::path directory)
 void ContainerWatch::give_to(const ContainerFence* fence) {
   const MutexLock lock(mutex_);
   fence_ = fence;
-  if (fence == nullptr) return kill_containers(known_);
-  for (const std::string& id : known_) fence->add(id);
+  if (fence == nullptr) return kill_containers(known_ids());
+  for (const std::string& id : known_ids()) fence->add(id);
 }
 
-void ContainerWatch::include(std::string project, std::set<std::string> volumes) {
+void ContainerWatch::include(const std::string& path, std::string project,
+                             std::set<std::string> volumes) {
   const MutexLock lock(mutex_);
-  project_ = std::move(project);
-  volumes_ = std::move(volumes);
+  included_[path] = {.project = std::move(project), .volumes = std::move(volumes)};
+}
+
+void ContainerWatch::forget(const std::string& container) {
+  const MutexLock lock(mutex_);
+  if (known_.erase(container) != 0 && fence_ != nullptr) fence_->forget(container);
+}
+
+void ContainerWatch::note_stopped(const ContainerIds& containers) {
+  const MutexLock lock(mutex_);
+  news_.stopped.insert(containers.begin(), containers.end());
+}
+
+ContainerWatch::Place ContainerWatch::place_of(const ListedContainer& container) const {
+  if (container.project_directory.is_absolute()) {
+    if (const auto path = path_within(container.project_directory, directory_))
+      return {.uses_directory = true, .path = *path};
+  }
+  return {.uses_directory = std::ranges::any_of(container.mounts, [&](const ContainerMount& mount) {
+            return mount.volume.empty() && leads_into(mount.source, directory_);
+          })};
+}
+
+bool ContainerWatch::is_included(const ListedContainer& container) const {
+  return std::ranges::any_of(included_ | std::views::values, [&](const Included& each) {
+    return (!each.project.empty() && container.project == each.project) ||
+           std::ranges::any_of(container.mounts, [&](const ContainerMount& mount) {
+             return each.volumes.contains(mount.volume);
+           });
+  });
+}
+
+// With COMPOSE_FILE in its .env, the containers of the project at the top name another directory.
+std::string ContainerWatch::path_of(const Known& container) const {
+  const auto top = included_.find(kTopPath);
+  const bool is_of_top = !container.path.empty() && top != included_.end() &&
+                         top->second.project == container.listed.project;
+  return is_of_top ? kTopPath : container.path;
 }
 
 Result<std::vector<ListedContainer>> ContainerWatch::list() {
   Result<std::vector<ListedContainer>> containers = list_containers();
   if (!containers) return containers;
   MutexLock first_lock(mutex_);
-  const std::string project = project_;
-  const std::set<std::string> volumes = volumes_;
-  const std::map<std::string, bool> judged = uses_directory_;
+  const std::map<std::string, Place> judged = places_;
   const auto search = searches_.insert(SteadyTime::clock::now());
   first_lock.unlock();
+  const auto key_of = [](const ListedContainer& each) {
+    return each.id + std::to_string(each.mounts.size());
+  };
   // Following links may block, so the mutex is free, and each container's are followed only once.
-  std::map<std::string, bool> uses_directory;
-  std::erase_if(*containers, [&](const ListedContainer& each) {
-    const std::string key = each.id + std::to_string(each.mounts.size());
-    const auto known = judged.find(key);
-    const bool uses = known != judged.end() ? known->second : has_path_in(each, directory_);
-    uses_directory[key] = uses;
-    return !uses && (project.empty() || each.project != project) &&
-           std::ranges::none_of(each.mounts, [&](const ContainerMount& mount) {
-             return volumes.contains(mount.volume);
-           });
-  });
+  std::map<std::string, Place> places;
+  for (const ListedContainer& each : *containers) {
+    const auto known = judged.find(key_of(each));
+    places[key_of(each)] = known != judged.end() ? known->second : place_of(each);
+  }
   const MutexLock lock(mutex_);
   searches_.erase(search);
-  uses_directory_ = std::move(uses_directory);
+  places_ = std::move(places);
+  std::vector<ListedContainer> own;
   for (const ListedContainer& each : *containers) {
-    const bool is_new = known_.insert(each.id).second;
-    if (is_new) ++news_.changes;
+    const Place& place = places_.at(key_of(each));
+    if (!place.uses_directory && !is_included(each)) continue;
+    own.push_back(each);
+    const bool is_new = !known_.contains(each.id);
+    Known& known = known_[each.id];
+    known = {.listed = each, .path = place.path, .mark = is_new ? ++news_.changes : known.mark};
     if (fence_ != nullptr && is_new) fence_->add(each.id);
     if (fence_ == nullptr && each.is_running && has_processes({each.id})) {
       kill_containers({each.id});
@@ -95,7 +126,7 @@ Result<std::vector<ListedContainer>> ContainerWatch::list() {
     }
   }
   changed_.notify_all();
-  return containers;
+  return own;
 }
 
 Result<void> ContainerWatch::check_progress() const {
@@ -109,7 +140,32 @@ Result<void> ContainerWatch::check_progress() const {
 
 ContainerIds ContainerWatch::known() const {
   const MutexLock lock(mutex_);
-  return known_;
+  return known_ids();
+}
+
+ContainerIds ContainerWatch::known_ids() const {
+  const auto ids = known_ | std::views::keys;
+  return {ids.begin(), ids.end()};
+}
+
+WatchedContainers ContainerWatch::known_at(const std::string& path) const {
+  const MutexLock lock(mutex_);
+  WatchedContainers found;
+  for (const auto& [id, each] : known_) {
+    if (path_of(each) != path) continue;
+    found.containers.push_back(each.listed);
+    found.marks.push_back(each.mark);
+  }
+  std::ranges::sort(found.containers, {}, &ListedContainer::name);
+  return found;
+}
+
+std::set<std::string> ContainerWatch::project_paths() const {
+  const MutexLock lock(mutex_);
+  std::set<std::string> paths;
+  for (const auto& [id, each] : known_) paths.insert(path_of(each));
+  paths.erase("");
+  return paths;
 }
 
 DockerNews ContainerWatch::news() const {
@@ -165,6 +221,8 @@ SteadyTime ContainerWatch::await_end_of_daemon() {
                   .take_body = [](std::string_view) { return true; }});
   const MutexLock lock(mutex_);
   ++news_.interruptions;
+  // A daemon that ends stops all containers, as if a user had done that.
+  news_.stopped.clear();
   ++news_.changes;
   changed_.notify_all();
   return SteadyTime::clock::now() + kDockerRetryPause;
@@ -195,7 +253,13 @@ void ContainerWatch::note_event(const JsonTree& event) {
   const std::string action = json_text(event, "Action");
   const std::string signal = json_text(json_field(actor, "Attributes"), "signal");
   const MutexLock lock(mutex_);
-  if (!known_.contains(id) && !volumes_.contains(id)) return;
+  if (const auto known = known_.find(id); known != known_.end()) {
+    known->second.mark = news_.changes + 1;
+  } else if (json_text(event, "Type") != "container" && action != "create") {
+    ++news_.removals;
+  } else {
+    return;
+  }
   // Other signals may only ask for a reload.
   if (action == "stop" || (action == "kill" && signal == "9")) news_.stopped.insert(id);
   if (action == "start" || action == "destroy") news_.stopped.erase(id);

@@ -22,6 +22,14 @@ std::vector<ContainerMount> mounts_in(const JsonTree& json) {
   return mounts;
 }
 
+std::vector<std::string> networks_in(const JsonTree& json) {
+  std::vector<std::string> names;
+  for (const auto& [name, unused] :
+       json_field(json_field(json, "NetworkSettings"), "Networks").items())
+    names.push_back(name);
+  return names;
+}
+
 ListedContainer listed_container_in(const JsonTree& json) {
   const JsonTree& labels = json_field(json, "Labels");
   const JsonTree& names = json_field(json, "Names");
@@ -37,7 +45,8 @@ ListedContainer listed_container_in(const JsonTree& json) {
       .is_one_off = json_text(labels, "com.docker.compose.oneoff") == "True",
       .is_running = state == "running" || state == "paused" || state == "restarting",
       .image_id = json_text(json, "ImageID"),
-      .mounts = mounts_in(json)};
+      .mounts = mounts_in(json),
+      .networks = networks_in(json)};
   container.name.erase(0, container.name.find_first_not_of('/'));
   // An image that Compose has built passes the labels of its project and service on.
   if (container.project_directory.empty()) container.project = container.service = "";
@@ -77,9 +86,7 @@ Container container_in(const ListedContainer& listed, const JsonTree& json) {
   container.stop_timeout =
       std::chrono::seconds(json_number(config, "StopTimeout", kDockerStopTimeoutS));
   container.is_exposed = is_exposed_by(settings);
-  for (const auto& [name, unused] :
-       json_field(json_field(json, "NetworkSettings"), "Networks").items())
-    container.networks.push_back(name);
+  container.networks = networks_in(json);
   return container;
 }
 

@@ -41,6 +41,7 @@ struct ListedContainer {
   bool is_running = false;
   std::string image_id;
   std::vector<ContainerMount> mounts;
+  std::vector<std::string> networks;
 
   bool is_service() const { return !service.empty() && !is_one_off; }
   bool uses_volume(const std::string& volume) const;
@@ -62,7 +63,6 @@ struct Container : ListedContainer {
   std::chrono::seconds stop_timeout{0};
   // Other machines can reach it.
   bool is_exposed = false;
-  std::vector<std::string> networks;
 };
 
 Result<std::vector<ListedContainer>> list_containers();

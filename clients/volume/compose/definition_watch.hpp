@@ -1,34 +1,49 @@
-// Notices edits of a running project's definition. So a mistake shows before a takeover meets it,
-// and a new named volume is replicated before the user's `up` could create an ordinary one.
+// Notices edits of a project's definition, so that a mistake shows before a takeover meets it.
 //
-// Threads: one at a time. No call blocks.
+// Threads: one at a time.
 #pragma once
 
 #include "base/util/waiting.hpp"
-#include "clients/volume/compose/background_job.hpp"
 #include "clients/volume/compose/project_directory.hpp"
+#include "clients/volume/tree/volume_reader.hpp"
 
 namespace quorate::volume {
 
+// Both change with the files, and are the same on all hosts. They are empty if there is none. The
+// second covers the usual names in a project's directory, but not what those files include.
+std::string stamp_of_file(VolumeReader& files, const std::filesystem::path& path);
+std::string stamp_of_definition(VolumeReader& files, const std::filesystem::path& project);
+
 class DefinitionWatch {
  public:
-  explicit DefinitionWatch(std::filesystem::path directory) : directory_(std::move(directory)) {}
+  // `files` outlives it.
+  DefinitionWatch(ProjectDirectory directory, VolumeReader& files)
+      : directory_(std::move(directory)), files_(files) {}
 
-  // Call it about once a second. Returns the definition once after each edit that leaves it valid.
-  std::optional<ProjectDefinition> take_change();
-  // Empty while it is valid.
-  const std::string& problem() const { return problem_; }
+  struct Look {
+    // It has run Compose.
+    bool is_loaded = false;
+    bool is_edited = false;
+  };
+  // Call it about once a second. It blocks while Compose runs: after an edit, after expire(), and
+  // now and then while the project is up.
+  Look look(bool is_up);
+  void expire() { due_ = {}; }
+
+  // The last valid one, which is empty at first.
+  const ProjectDefinition& definition() const { return definition_; }
+  // As of the last look.
+  const Result<void>& validity() const { return validity_; }
+  const std::string& stamp() const { return stamp_; }
 
  private:
-  Result<void> look(const ProjectDirectory& directory);
-
-  const std::filesystem::path directory_;
-  std::string problem_;
-  SteadyTime due_;
-  // The job has these two while it runs.
+  const ProjectDirectory directory_;
+  VolumeReader& files_;
+  ProjectDefinition definition_;
+  Result<void> validity_;
   std::string stamp_;
-  std::optional<ProjectDefinition> changed_;
-  BackgroundJob job_;
+  bool has_looked_ = false;
+  SteadyTime due_;
 };
 
 }  // namespace quorate::volume

@@ -5,13 +5,14 @@
 #include <algorithm>
 #include <utility>
 
-#include "clients/volume/compose/project_readiness.hpp"
-
 namespace quorate::volume {
 namespace {
 
-// An empty file may become a database at any time.
-constexpr std::chrono::seconds kHazardSearchPause{20};
+// An empty file may become a database at any time, but mostly does soon after a start. So the pause
+// is a share of the time since then.
+constexpr std::chrono::seconds kShortestHazardPause{5};
+constexpr std::chrono::seconds kLongestHazardPause{300};
+constexpr int kHazardPauseShare = 3;
 // The user is curing it, and waits for the result.
 constexpr std::chrono::seconds kCureSearchPause{3};
 
@@ -33,6 +34,7 @@ Result<void> HazardWatch::admit(const Container& container, bool is_takeover) {
     if (problem_.empty()) spdlog::warn("{}", problem_ = each.message);
   }
   passed_.insert(container.id);
+  admitted_at_ = SteadyTime::clock::now();
   due_ = {};
   return {};
 }
@@ -48,7 +50,8 @@ void HazardWatch::look(const std::vector<Container>& containers) {
   const SteadyTime now = SteadyTime::clock::now();
   if (!problem_.empty()) due_ = std::min(due_, now + kCureSearchPause);
   if (job_.is_running() || now < due_) return;
-  due_ = now + kHazardSearchPause;
+  due_ = now + std::clamp<SteadyTime::duration>((now - admitted_at_) / kHazardPauseShare,
+                                                kShortestHazardPause, kLongestHazardPause);
   std::erase_if(passed_, [&](const std::string& id) {
     return std::ranges::count(containers, id, &Container::id) == 0;
   });
@@ -72,8 +75,7 @@ Result<std::vector<Hazard>> HazardWatch::hazards_of(const std::vector<Container>
     if (!open) return fail(open);
     if (const std::optional<Hazard>& hazard = *open) of_networks.push_back(*hazard);
   }
-  Result<std::vector<Hazard>> hazards =
-      hazards_of_mounts(mounts, ProjectDirectory(host_.directory), options_);
+  Result<std::vector<Hazard>> hazards = hazards_of_mounts(mounts, directory_, options_);
   if (hazards) hazards->insert(hazards->end(), of_networks.begin(), of_networks.end());
   return hazards;
 }
@@ -84,12 +86,8 @@ Result<void> HazardWatch::search(const std::vector<Container>& containers,
   if (!running) return fail(running);
   const Result<std::vector<WritableMount>> mounts = writable_mounts_of(definition, host_.directory);
   Result<std::vector<Hazard>> defined =
-      mounts ? hazards_of_mounts(*mounts, ProjectDirectory(host_.directory), options_)
-             : fail(mounts);
+      mounts ? hazards_of_mounts(*mounts, directory_, options_) : fail(mounts);
   if (!defined) return fail(defined);
-  const Result<std::string> foreign = describe_foreign_docker();
-  if (!foreign) return fail(foreign);
-  if (!foreign->empty()) defined->push_back({.key = {}, .message = *foreign});
   findings_ = {.of_containers = std::move(*running), .of_project = std::move(*defined)};
   return {};
 }

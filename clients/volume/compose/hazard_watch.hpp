@@ -13,9 +13,9 @@ namespace quorate::volume {
 
 class HazardWatch {
  public:
-  // Both outlive it.
-  HazardWatch(const HostOptions& host, const ComposeOptions& options)
-      : host_(host), options_(options) {}
+  // The references outlive it.
+  HazardWatch(const HostOptions& host, const ComposeOptions& options, ProjectDirectory directory)
+      : host_(host), options_(options), directory_(std::move(directory)) {}
 
   // Call it with each new definition.
   void expect(const ProjectDefinition& definition);
@@ -40,6 +40,7 @@ class HazardWatch {
 
   const HostOptions& host_;
   const ComposeOptions& options_;
+  const ProjectDirectory directory_;
   ProjectDefinition definition_;
   // By their keys.
   std::set<std::string> tolerated_;
@@ -47,6 +48,7 @@ class HazardWatch {
   std::set<std::string> passed_;
   std::string problem_;
   SteadyTime due_;
+  SteadyTime admitted_at_;
   // The job has these while it runs.
   Findings findings_;
   BackgroundJob job_;

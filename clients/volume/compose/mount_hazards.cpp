@@ -36,27 +36,27 @@ bool is_sqlite_database(const WritableMount& mount, const PathFacts& facts) {
           std::set(facts.start.begin(), facts.start.end()).size() >= kLeastValuesOfCiphertext);
 }
 
-std::string as_in_definition(const std::filesystem::path& path,
-                             const std::filesystem::path& directory) {
-  return is_within(path, directory) ? "./" + path.lexically_relative(directory).string()
-                                    : path.string();
+std::string as_in_definition(const std::filesystem::path& path, const HazardPlace& place) {
+  if (!is_within(path, place.top)) return path;
+  return (is_within(path, place.project) ? "./" : "") +
+         path.lexically_relative(place.project).string();
 }
 
 // `docker cp` mounts the database, so it must come before the move.
 std::string advice_for_database(const WritableMount& mount, const PathFacts& facts,
-                                const std::filesystem::path& directory) {
+                                const HazardPlace& place) {
   const std::filesystem::path source = mount.source;
   const std::filesystem::path target = mount.target;
   // Any other directory of the container may have the application's code.
-  const bool can_stay = is_within(source.parent_path().parent_path(), directory) &&
+  const bool can_stay = is_within(source.parent_path().parent_path(), place.project) &&
                         source.filename() == target.filename() &&
                         source.parent_path().filename() == target.parent_path().filename();
-  const std::string home = can_stay ? as_in_definition(source.parent_path(), directory)
-                                    : "./" + mount.service + "-database";
+  const std::string home =
+      can_stay ? as_in_definition(source.parent_path(), place) : "./" + mount.service + "-database";
   std::string text = fmt::format(
       "The service {} mounts the database {} as a single file, so its WAL or journal stays in the "
       "container, and a takeover would lose commits. With the service stopped, ",
-      mount.service, as_in_definition(source, directory));
+      mount.service, as_in_definition(source, place));
   if (!can_stay) text += fmt::format("create {}, ", home);
   if (!mount.side_file.empty() && facts.kind != PathKind::file) text += "put the database back, ";
   if (!mount.container.empty()) {
@@ -93,22 +93,22 @@ bool is_accepted_path(const std::filesystem::path& path, const std::set<std::str
 }
 
 std::optional<Hazard> hazard_of_mount(const WritableMount& mount, const PathFacts& facts,
-                                      const std::filesystem::path& directory,
+                                      const HazardPlace& place,
                                       const std::set<std::string>& accepted) {
   const auto hazard = [&](std::string message, bool is_database = false) {
-    const std::string& place = mount.volume.empty() ? facts.path.native() : mount.volume;
-    return Hazard{.key = mount.service + '\n' + place,
+    const std::string& source = mount.volume.empty() ? facts.path.native() : mount.volume;
+    return Hazard{.key = mount.service + '\n' + source,
                   .message = std::move(message),
                   .is_database = is_database};
   };
   if (accepted.contains(mount.volume)) return std::nullopt;
   if (mount.source.empty()) return hazard(advice_for_outside(mount, facts));
-  const bool is_inside = is_within(facts.path, directory);
+  const bool is_inside = is_within(facts.path, place.top) && !facts.is_on_mount_below;
   if (!is_inside &&
       (is_accepted_path(facts.path, accepted) || is_accepted_path(mount.source, accepted)))
     return std::nullopt;
   if (!mount.is_beside_its_directory && is_sqlite_database(mount, facts))
-    return hazard(advice_for_database(mount, facts, directory), true);
+    return hazard(advice_for_database(mount, facts, place), true);
   if (is_inside || facts.kind == PathKind::special || is_system_path(facts.path) ||
       std::ranges::count(kNetworkFileSystems, facts.file_system) != 0)
     return std::nullopt;

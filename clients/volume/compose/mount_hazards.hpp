@@ -34,10 +34,16 @@ struct WritableMount {
   bool is_beside_its_directory = false;
 };
 
+// Both are canonical.
+struct HazardPlace {
+  std::filesystem::path top;
+  std::filesystem::path project;
+};
+
 // `facts` describe the source, if there is one. `accepted` has absolute paths and names of Docker
-// volumes. The project's directory is canonical.
+// volumes.
 std::optional<Hazard> hazard_of_mount(const WritableMount& mount, const PathFacts& facts,
-                                      const std::filesystem::path& directory,
+                                      const HazardPlace& place,
                                       const std::set<std::string>& accepted);
 
 // Whether the path is one of the accepted ones, or below one.

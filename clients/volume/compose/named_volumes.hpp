@@ -1,10 +1,12 @@
-// A project's named volumes are Docker volumes that bind DIR/.volumes/KEY. So the definition stays
-// as it is, and Docker still fills an empty one from the image.
+// A project's named volumes are Docker volumes that bind .volumes/KEY in its directory. So the
+// definition stays as it is, and Docker still fills an empty one from the image.
 //
 // Threads: any. Calls block. Errors: those of Docker, and of ProjectDirectory.
 #pragma once
 
 #include "clients/volume/compose/project_directory.hpp"
+#include "clients/volume/compose/project_record.hpp"
+#include "clients/volume/tree/volume_reader.hpp"
 
 namespace quorate::volume {
 
@@ -13,7 +15,7 @@ inline constexpr const char* kVolumesDirectory = ".volumes";
 struct DockerVolume {
   enum class Kind : std::uint8_t {
     missing,
-    // It binds a path in the project's directory.
+    // It binds a path in the volume.
     replicated,
     // Docker keeps its files in its own directory.
     ordinary,
@@ -21,7 +23,11 @@ struct DockerVolume {
     elsewhere,
   };
 
-  static Result<DockerVolume> find(const std::string& name, const std::filesystem::path& directory);
+  static Result<DockerVolume> find(const std::string& name, const std::filesystem::path& top);
+  static Result<std::vector<DockerVolume>> list(const std::filesystem::path& top);
+
+  // Whether a host has created it, and not Compose from the options of a driver.
+  bool is_of_host() const;
 
   std::string name;
   Kind kind = Kind::missing;
@@ -42,12 +48,23 @@ std::unexpected<Error> volume_in_the_way(const std::string& name);
 // Creates the directory too. Has no effect on Docker if it has a volume of that name.
 Result<void> create_bound_volume(const ProjectDirectory& directory, const std::string& project,
                                  const std::string& name, const std::string& key);
+// The same for all of the definition. Fails if an unreplicated one is in the way.
+Result<void> create_bound_volumes(const ProjectDirectory& directory,
+                                  const ProjectDefinition& project);
+// The same for those of the record, but it creates no directory, and leaves out those without one.
+Result<void> create_recorded_volumes(const ProjectDirectory& directory, const ProjectRecord& record,
+                                     VolumeReader& files);
+// Creates what is missing for those of the definition, so that Compose creates no ordinary ones.
+Result<void> provide_bound_volumes(const ProjectDirectory& directory,
+                                   const ProjectDefinition& project, VolumeReader& files);
+// Notes which of those bind the project's own directory. Another project may have come first.
+Result<void> record_bound_volumes(const ProjectDirectory& directory,
+                                  const ProjectDefinition& project, ProjectRecord& record);
 // Fails if a container has it. The files of a bound one stay.
 Result<void> remove_docker_volume(const std::string& name);
 // Removes a bound one that a former ownership has left. If Docker keeps it, makes sure that it
 // leads to the present mount.
-Result<void> clear_bound_volume(const ProjectDirectory& directory, const DockerVolume& volume,
-                                const std::string& key);
+Result<void> clear_bound_volume(const DockerVolume& volume);
 
 // Copies an ordinary one that nothing writes to, compares the copy, and flushes it. Neither path is
 // in a mounted volume. An equal copy that is there already is kept.

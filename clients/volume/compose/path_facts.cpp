@@ -1,8 +1,11 @@
 #include "clients/volume/compose/path_facts.hpp"
 
+#include <algorithm>
 #include <sstream>
 
 #include "clients/child/child_program.hpp"
+#include "clients/fuse/kernel_mounts.hpp"
+#include "clients/volume/copy/path_kinds.hpp"
 
 namespace quorate::volume {
 namespace {
@@ -37,7 +40,15 @@ PathFacts path_facts_in(const std::string& path, const std::string& text) {
 
 }  // namespace
 
-Result<std::vector<PathFacts>> examine_paths(const std::vector<std::string>& paths) {
+bool is_on_mount_below(const std::filesystem::path& path, const std::filesystem::path& top) {
+  return is_within(path, top) && std::ranges::any_of(fuse::list_mounted(), [&](const auto& each) {
+           return each.directory != top && is_within(each.directory, top) &&
+                  is_within(path, each.directory);
+         });
+}
+
+Result<std::vector<PathFacts>> examine_paths(const std::vector<std::string>& paths,
+                                             const std::filesystem::path& top) {
   std::vector<PathFacts> all;
   if (paths.empty()) return all;
   std::vector<std::string> words{"sh", "-c", kExaminePaths, "sh"};
@@ -47,7 +58,7 @@ Result<std::vector<PathFacts>> examine_paths(const std::vector<std::string>& pat
   std::istringstream fields(printed.value_or(""));
   for (std::string path, text;
        std::getline(fields, path, '\0') && std::getline(fields, text, '\0');)
-    all.push_back(path_facts_in(path, text));
+    all.emplace_back(path_facts_in(path, text)).is_on_mount_below = is_on_mount_below(path, top);
   if (all.size() == paths.size()) return all;
   return fail(ErrorCode::io_error, "Cannot examine the paths that the project mounts. " +
                                        (printed ? "" : printed.error().message));

@@ -24,9 +24,16 @@ struct PathFacts {
   // Of a file: its size, and as many bytes as a SQLite header has.
   std::uint64_t bytes = 0;
   std::string start = {};
+  // See is_on_mount_below().
+  bool is_on_mount_below = false;
 };
 
+// Whether the path is on another file system that is mounted inside the volume, such as a NAS. It
+// does not look at the path.
+bool is_on_mount_below(const std::filesystem::path& path, const std::filesystem::path& top);
+
 // Returns them in the same order.
-Result<std::vector<PathFacts>> examine_paths(const std::vector<std::string>& paths);
+Result<std::vector<PathFacts>> examine_paths(const std::vector<std::string>& paths,
+                                             const std::filesystem::path& top);
 
 }  // namespace quorate::volume

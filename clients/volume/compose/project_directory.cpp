@@ -18,12 +18,20 @@ constexpr std::pair kOldestCompose{2, 26};
 constexpr std::chrono::hours kMaxComposeTime{1};
 // Without such a file, Compose would take one from a directory above.
 constexpr const char* kFindDefinition = R"(
-for name in compose.yaml compose.yml docker-compose.yaml docker-compose.yml; do
+for name; do
   [ ! -e "$name" ] || exit 0
 done
 grep -qs COMPOSE_FILE .env && exit
 echo "There is no compose.yaml in $PWD." >&2
 exit 1)";
+// Prints the names of the files that Compose reads by default.
+constexpr const char* kListDefaultFiles = R"(
+first() { for name; do [ ! -e "$name" ] || { printf '%s:' "$name"; return; }; done; }
+first "$@"
+first compose.override.yml compose.override.yaml docker-compose.override.yml docker-compose.override.yaml)";
+// A definition that shows what .env says about the files.
+constexpr const char* kShowNamedFiles = R"({"services": {"files": {"image": "none", "labels":
+  {"named": "${COMPOSE_FILE:-}", "separator": "${COMPOSE_PATH_SEPARATOR:-:}"}}}})";
 
 // The user's context may name another daemon.
 std::vector<std::string> docker_command(std::vector<std::string> words) {
@@ -63,6 +71,7 @@ ServiceDefinition service_definition_in(const JsonTree& json, const JsonTree& pr
   ServiceDefinition service;
   service.mounts = mounts_defined_in(json, project);
   service.image = json_text(json, "image");
+  service.platform = json_text(json, "platform");
   service.has_build = !json_field(json, "build").is_null();
   for (const JsonTree& mount : json_field(json, "volumes")) {
     const std::string type = json_text(mount, "type");
@@ -77,6 +86,28 @@ ServiceDefinition service_definition_in(const JsonTree& json, const JsonTree& pr
     service.targets.insert(text.substr(0, text.find(':')));
   }
   return service;
+}
+
+void add_other_needs(ProjectDefinition& project) {
+  for (const JsonTree& service : json_field(project.whole, "services")) {
+    for (const JsonTree& mount : json_field(service, "volumes")) {
+      if (json_text(mount, "type") == "image")
+        project.other_images.insert(json_text(mount, "source"));
+    }
+    for (const JsonTree& hook : json_field(service, "pre_start"))
+      project.other_images.insert(json_text(hook, "image"));
+  }
+  project.other_images.erase("");
+  for (const JsonTree& network : json_field(project.whole, "networks")) {
+    if (json_field(network, "external") == true)
+      project.external_networks.insert(json_text(network, "name"));
+  }
+}
+
+std::vector<std::string> with_file_names(const char* script) {
+  std::vector<std::string> words{"sh", "-c", script, "sh"};
+  words.insert(words.end(), kComposeFileNames.begin(), kComposeFileNames.end());
+  return words;
 }
 
 bool has_profiles(const JsonTree& definition) {
@@ -134,6 +165,18 @@ Result<void> check_compose_version() {
   return fail(ErrorCode::precondition_failed, needed + ", but this machine has " + text + ".");
 }
 
+ProjectDirectory ProjectDirectory::at(const std::string& relative) const {
+  ProjectDirectory copy = *this;
+  copy.path_ = normal_path_text(top_ / relative);
+  return copy;
+}
+
+ProjectDirectory ProjectDirectory::unless(std::function<bool()> is_unwanted) const {
+  ProjectDirectory copy = *this;
+  copy.is_unwanted_ = std::move(is_unwanted);
+  return copy;
+}
+
 ProjectDirectory ProjectDirectory::as_in_service() const {
   ProjectDirectory copy = *this;
   copy.environment_ = {"-i", "HOME=" + home_of_root().string(), "USER=root", "LOGNAME=root"};
@@ -173,8 +216,13 @@ Result<JsonTree> ProjectDirectory::resolve(std::vector<std::string> words,
   return JsonTree::parse(*printed, nullptr, false);
 }
 
+Result<void> ProjectDirectory::find_definition() const {
+  const Result<std::string> found = run(with_file_names(kFindDefinition));
+  return found ? Result<void>() : fail(found);
+}
+
 Result<ProjectDefinition> ProjectDirectory::load_definition() const {
-  if (auto found = run({"sh", "-c", kFindDefinition}); !found) return fail(found);
+  if (auto found = find_definition(); !found) return fail(found);
   // A service of an inactive profile may be run at any time, and needs its volumes too. Compose may
   // fail to resolve it, and then cannot run it either.
   const Result<JsonTree> all = resolve({"compose", "--profile", "*"});
@@ -185,10 +233,14 @@ Result<ProjectDefinition> ProjectDirectory::load_definition() const {
   project.name = json_text(project.whole, "name");
   for (const auto& [name, service] : json_field(project.whole, "services").items())
     project.services[name] = service_definition_in(service, project.whole);
+  const JsonTree& widest = all ? *all : project.whole;
+  for (const auto& [name, service] : json_field(widest, "services").items())
+    project.all_services[name] = service_definition_in(service, widest);
+  add_other_needs(project);
   if (project.name.empty() || project.services.empty())
     return fail(ErrorCode::io_error,
                 "`docker compose config` shows no service in " + path_.string() + ".");
-  for (const auto& [key, volume] : json_field(all ? *all : project.whole, "volumes").items()) {
+  for (const auto& [key, volume] : json_field(widest, "volumes").items()) {
     if (!is_kept_by_docker(volume)) continue;
     // It becomes the name of a directory.
     if (key.contains('/') || key == "." || key == ".." || json_text(volume, "name").empty())
@@ -198,27 +250,59 @@ Result<ProjectDefinition> ProjectDirectory::load_definition() const {
   return project;
 }
 
-std::string ProjectDirectory::stamp_of_definition() const {
-  return run({"sh", "-c", "stat -L -c '%n %i %z' .env *compose*.y*ml || true"}).value_or("");
+// Compose takes a further file only together with all others, and does not tell which those are. So
+// it must confirm that the list gives the same project.
+Result<std::vector<std::string>> ProjectDirectory::file_arguments() const {
+  const Result<std::string> printed = run(
+      docker_command({"compose", "--file", "-", "config", "--format", "json"}), kShowNamedFiles);
+  if (!printed) return fail(printed);
+  const JsonTree shown = JsonTree::parse(*printed, nullptr, false);
+  const JsonTree& labels = json_field(json_field(json_field(shown, "services"), "files"), "labels");
+  const std::string named = unescaped_dollars(json_text(labels, "named"));
+  std::istringstream list(named.empty() ? run(with_file_names(kListDefaultFiles)).value_or("")
+                                        : named);
+  const char separator = named.empty() ? ':' : json_text(labels, "separator").c_str()[0];
+  std::vector<std::string> words{"compose"};
+  for (std::string file; std::getline(list, file, separator);)
+    words.insert(words.end(), {"--file", file});
+  const Result<JsonTree> usual = resolve({"compose"});
+  const Result<JsonTree> listed = usual ? resolve(words) : usual;
+  if (!listed) return fail(listed);
+  if (*listed == *usual) return words;
+  return fail(ErrorCode::io_error,
+              "Cannot tell which files Compose reads. Name them in COMPOSE_FILE in .env.");
 }
 
-Result<void> ProjectDirectory::compose(std::vector<std::string> words,
-                                       const std::string& definition) const {
-  if (!definition.empty())
-    words.insert(words.begin(), {"--project-directory", path_, "--file", "-"});
-  words.insert(words.begin(), {"compose", "--progress", "quiet"});
-  if (auto done = run(docker_command(std::move(words)), definition); !done) return fail(done);
-  return {};
+Result<void> ProjectDirectory::compose(const std::vector<std::string>& words,
+                                       const PinnedImages& pins) const {
+  Result<std::vector<std::string>> all = std::vector<std::string>{"compose"};
+  JsonTree override;
+  if (!pins.empty()) {
+    all = file_arguments();
+    if (!all) return fail(all);
+    all->insert(all->end(), {"--file", "-"});
+    for (const auto& [service, image] : pins) override["services"][service]["image"] = image;
+  }
+  all->insert(all->end(), {"--progress", "quiet"});
+  all->insert(all->end(), words.begin(), words.end());
+  const Result<std::string> done =
+      run(docker_command(std::move(*all)), pins.empty() ? "" : to_text(override));
+  return done ? Result<void>() : fail(done);
 }
 
-// Compose then knows the project by its containers' labels.
-Result<void> ProjectDirectory::stop(const std::string& project) const {
-  return ProjectDirectory("/", is_unwanted_).compose({"--project-name", project, "stop"}, {});
+// Without the definition, Compose knows the project by its containers' labels.
+Result<void> ProjectDirectory::stop(const std::string& project, bool is_defined) const {
+  if (is_defined && compose({"stop"})) return {};
+  return ProjectDirectory("/").unless(is_unwanted_).compose({"--project-name", project, "stop"});
 }
 
-Result<void> ProjectDirectory::pull(const std::string& image) const {
+Result<void> ProjectDirectory::pull(const std::string& image, const std::string& platform,
+                                    std::chrono::seconds time) const {
+  std::vector<std::string> words = docker_command({"pull", "--quiet"});
+  if (!platform.empty()) words.insert(words.end(), {"--platform", platform});
+  words.insert(words.end(), {"--", image});
   const Result<std::string> pulled =
-      ProjectDirectory("/", is_unwanted_).run(docker_command({"pull", "--quiet", "--", image}));
+      child::run_program({.words = std::move(words), .time = time, .is_unwanted = is_unwanted_});
   if (pulled) return {};
   return fail(ErrorCode::io_error, "Cannot pull " + image + ": " + pulled.error().message);
 }

@@ -96,13 +96,14 @@ Result<std::vector<Hazard>> hazards_of_mounts(const std::vector<WritableMount>& 
     if (!each.source.empty() && std::ranges::count(sources, each.source) == 0)
       sources.push_back(each.source);
   }
-  const Result<std::vector<PathFacts>> facts = examine_paths(sources);
+  const Result<std::vector<PathFacts>> facts = examine_paths(sources, directory.top());
   if (!facts) return fail(facts);
   for (const WritableMount& each : mounts) {
     const auto index =
         static_cast<std::size_t>(std::ranges::find(sources, each.source) - sources.begin());
-    if (auto hazard = hazard_of_mount(each, each.source.empty() ? PathFacts() : facts->at(index),
-                                      directory.path(), *accepted))
+    if (auto hazard =
+            hazard_of_mount(each, each.source.empty() ? PathFacts() : facts->at(index),
+                            {.top = directory.top(), .project = directory.path()}, *accepted))
       hazards.push_back(std::move(*hazard));
   }
   if (const auto first = std::ranges::find(hazards, true, &Hazard::is_database);

@@ -1,139 +1,211 @@
 #include "clients/volume/compose/project_readiness.hpp"
 
 #include <spdlog/spdlog.h>
-#include <unistd.h>
 
 #include <algorithm>
+#include <utility>
 
-#include "clients/volume/compose/container_watch.hpp"
+#include "clients/volume/compose/definition_watch.hpp"
 #include "clients/volume/compose/named_volumes.hpp"
-#include "clients/volume/compose/project_images.hpp"
+#include "clients/volume/compose/record_keeper.hpp"
+#include "clients/volume/compose/shared_networks.hpp"
 
 namespace quorate::volume {
 namespace {
 
-// Registries limit the rate of pulls.
-constexpr std::chrono::seconds kFailedPullPause{60};
+constexpr std::chrono::seconds kReadinessPause{2};
+// Docker's events tell of most changes sooner.
+constexpr std::chrono::seconds kSoundDockerPause{30};
+constexpr std::chrono::seconds kUnsoundDockerPause{3};
+constexpr std::chrono::seconds kMaxReadinessAge{60};
 
-std::unexpected<Error> machine_lacks(const std::string& what) {
-  return fail(ErrorCode::precondition_failed, "This machine lacks " + what);
+Result<void> naming_project(const std::string& path, Result<void> result) {
+  if (!result) result.error().message = about_project(path, result.error().message);
+  return result;
 }
 
-}  // namespace
-
-Result<std::string> describe_foreign_docker() {
-  const Result<JsonTree> version = ask_docker({.path = "/version"});
-  const Result<JsonTree> info = version ? ask_docker({.path = "/info"}) : version;
-  if (!info) return fail(info);
-  const auto refusal = [](const std::string& what) {
-    return "--compose requires Docker Engine as a system service, but this machine has " + what +
-           ". Install Docker Engine from your distribution or from Docker, and run the project "
-           "with that.";
-  };
-  if (std::ranges::any_of(json_field(*version, "Components"), [](const JsonTree& each) {
-        return json_text(each, "Name").starts_with("Podman");
-      }))
-    return refusal("Podman, whose containers cannot all be stopped when the lease ends");
-  if (std::ranges::any_of(json_field(*info, "SecurityOptions"),
-                          [](const JsonTree& each) { return each == "name=rootless"; }))
-    return refusal("rootless Docker, which does not see the volume's mount");
-  if (json_text(*info, "DockerRootDir").starts_with("/var/snap/") ||
-      json_text(*info, "OperatingSystem").starts_with("Ubuntu Core"))
-    return refusal("Snap's Docker, which does not see the volume's mount");
-  if (json_text(*info, "OperatingSystem") == "Docker Desktop")
-    return refusal("Docker Desktop, whose containers run in a virtual machine");
-  return std::string();
-}
-
-Result<void> check_docker_and_compose() {
-  if (const Result<std::string> foreign = describe_foreign_docker(); foreign && !foreign->empty())
-    return fail(ErrorCode::precondition_failed, *foreign);
-  if (auto recent = check_compose_version(); !recent) return recent;
-  const Result<JsonTree> info = ask_docker({.path = "/info"});
-  if (!info) return fail(info);
-  const std::string driver = json_text(*info, "CgroupDriver");
-  if (json_text(*info, "CgroupVersion") == "2" && (driver == "systemd" || driver == "cgroupfs"))
-    return {};
-  return fail(
-      ErrorCode::precondition_failed,
-      "--compose requires a Docker that uses cgroup v2, with the driver systemd or cgroupfs.");
-}
-
-Result<void> check_project_name(const std::string& name, const std::filesystem::path& directory) {
-  const Result<std::vector<ListedContainer>> containers = list_containers();
-  if (!containers) return fail(containers);
-  for (const ListedContainer& each : *containers) {
-    if (name.empty() || each.project != name || is_defined_in(each, directory)) continue;
-    return fail(ErrorCode::precondition_failed, "This machine has another project named " + name +
-                                                    ", in " + each.project_directory.string() +
-                                                    ".");
-  }
-  return {};
-}
-
-Result<void> check_outside_path(const std::string& path) {
-  if (::access(path.c_str(), F_OK) == 0) return {};
-  return machine_lacks(path + ", which the project mounts and which is not replicated.");
-}
-
-Result<void> ProjectReadiness::check(const ProjectRecord& record) {
-  if (!has_checked_docker_) {
-    if (auto usable = check_docker_and_compose(); !usable) return usable;
-    has_checked_docker_ = true;
-  }
-  if (const std::optional<Result<void>> pulled = pull_.take_result()) {
-    pull_problem_ = *pulled ? "" : pulled->error().message;
-    if (!*pulled) pull_due_ = SteadyTime::clock::now() + kFailedPullPause;
-  }
-  for (const auto& [name, service] : record.services) {
-    if (auto present = check_image(service); !present) return present;
-  }
-  for (const auto& [name, service] : record.services) {
-    if (auto present = check_volumes(service); !present) return present;
-  }
-  return check_project_name(record.name, directory_);
-}
-
-Result<void> ProjectReadiness::check_volumes(const ServiceRecord& service) const {
-  for (const std::string& path : service.outside_paths) {
-    if (auto present = check_outside_path(path); !present) return present;
-  }
-  for (const auto* const names : {&service.volumes, &service.external_volumes}) {
-    for (const std::string& name : *names) {
-      const Result<DockerVolume> volume = DockerVolume::find(name, directory_);
-      if (!volume) return fail(volume);
-      const bool is_missing = volume->kind == DockerVolume::Kind::missing;
-      if (names == &service.external_volumes) {
-        if (is_missing) return machine_lacks("the external Docker volume " + name + ".");
-      } else if (!is_missing && volume->kind != DockerVolume::Kind::replicated) {
-        return volume_in_the_way(name);
-      }
+Result<void> check_docker_volumes(const ProjectRecord& project,
+                                  const std::vector<DockerVolume>& volumes) {
+  for (const auto& [key, service] : project.services) {
+    if (service.wish != Wish::up) continue;
+    for (const DockerVolume& each : volumes) {
+      if (service.volumes.contains(each.name) && each.kind != DockerVolume::Kind::replicated)
+        return volume_in_the_way(each.name);
+    }
+    for (const std::string& name : service.external_volumes) {
+      if (std::ranges::count(volumes, name, &DockerVolume::name) == 0)
+        return machine_lacks("the external Docker volume " + name + ".");
     }
   }
   return {};
 }
 
-Result<void> ProjectReadiness::check_image(const ServiceRecord& service) {
-  if (service.is_built) return {};
-  const Result<JsonTree> image =
-      inspect_image(service.digest.empty() ? service.image : service.digest);
-  if (image) return {};
-  if (image.error().code != ErrorCode::not_found) return fail(image);
-  if (service.digest.empty())
-    return machine_lacks("the image " + service.image + ", which is from no registry.");
-  if (service.digest != pulled_) {
-    pull_problem_.clear();
-    pull_due_ = {};
+}  // namespace
+
+ProjectReadiness::ProjectReadiness(const HostOptions& host, ContainerWatch& watch)
+    : host_(host),
+      watch_(watch),
+      images_([&watch] { watch.wake(); }),
+      rehearsal_(host.directory, [&watch] { watch.wake(); }),
+      thread_(std::bind_front(&ProjectReadiness::run, this)) {}
+
+void ProjectReadiness::follow(VolumeReader& files) {
+  const std::string stamp =
+      files.status(kRootInode) ? "/" + stamp_of_file(files, kProjectRecordName) : "";
+  files_ = &files;
+  if (std::exchange(seen_stamp_, stamp) != stamp) watch_.wake();
+}
+
+std::string ProjectReadiness::problem() const {
+  if (auto watched = watch_.check_progress(); !watched) return watched.error().message;
+  const MutexLock lock(mutex_);
+  if (SteadyTime::clock::now() - checked_at_ < kMaxReadinessAge) return problem_;
+  return "Its checks hang, as on a path that a project mounts.";
+}
+
+void ProjectReadiness::cancel() {
+  thread_.request_stop();
+  images_.cancel();
+  rehearsal_.cancel();
+}
+
+void ProjectReadiness::run(const std::stop_token& stop) {
+  while (!stop.stop_requested()) {
+    const DockerNews news = watch_.news();
+    const std::optional<Result<void>> ready = check(news);
+    MutexLock lock(mutex_);
+    checked_at_ = SteadyTime::clock::now();
+    const std::string problem = !ready ? problem_ : (*ready ? "" : ready->error().message);
+    if (std::exchange(problem_, problem) != problem && !stop.stop_requested() &&
+        !problem.ends_with(kUnrehearsed))
+      spdlog::info("{}", problem.empty() ? "This host is ready to run the projects." : problem);
+    lock.unlock();
+    watch_.wait_for_change(news.changes, SteadyTime::clock::now() + kReadinessPause);
   }
-  if (!pull_.is_running() && SteadyTime::clock::now() >= pull_due_) {
-    spdlog::info("Pulling {}", service.digest);
-    pulled_ = service.digest;
-    pull_.start([digest = pulled_](const BackgroundJob::IsUnwanted& is_unwanted) {
-      return ProjectDirectory("/", is_unwanted).pull(digest);
-    });
+  // The last round may have begun a job.
+  images_.cancel();
+  rehearsal_.cancel();
+}
+
+std::optional<Result<void>> ProjectReadiness::check(const DockerNews& news) {
+  if (!news.problem.empty()) {
+    docker_due_ = {};
+    rehearsal_.expire();
+    return fail(ErrorCode::node_unavailable, news.problem);
   }
-  return machine_lacks("the owner's image " + service.image + ". " +
-                       (pull_problem_.empty() ? "It is being pulled." : pull_problem_));
+  if (auto kept = keep_containers_down(); !kept) return kept;
+  if (!has_checked_compose_) {
+    if (auto usable = check_docker_and_compose(); !usable) return usable;
+    has_checked_compose_ = true;
+  }
+  VolumeReader* const files = files_;
+  if (files == nullptr || !read_record(*files) || thread_.get_stop_token().stop_requested())
+    return std::nullopt;
+  if (!expected_.empty() && !record_.processor.empty() &&
+      record_.processor != processor_of_machine())
+    return fail(ErrorCode::precondition_failed, "Its processor is " + processor_of_machine() +
+                                                    ", but the images are for " +
+                                                    record_.processor + ".");
+  if (std::exchange(removals_, news.removals) != news.removals) {
+    docker_due_ = {};
+    rehearsal_.expire();
+  }
+  if (images_.take_news()) docker_due_ = {};
+  if (rehearsal_.take_news()) docker_due_ = {};
+  if (SteadyTime::clock::now() >= docker_due_) {
+    docker_ = prepare_docker(*files);
+    docker_due_ = SteadyTime::clock::now() + (docker_ ? kSoundDockerPause : kUnsoundDockerPause);
+  }
+  rehearsal_.advance(expected_, *files);
+  if (!docker_) return docker_;
+  for (const auto& [path, project] : expected_) {
+    if (auto able = naming_project(path, check_project(path, project)); !able) return able;
+  }
+  return Result<void>();
+}
+
+// Docker would start them at boot.
+Result<void> ProjectReadiness::keep_containers_down() {
+  std::set<std::string> paths = watch_.project_paths();
+  paths.insert("");
+  WatchedContainers all;
+  for (const std::string& path : paths) {
+    const WatchedContainers own = watch_.known_at(path);
+    all.containers.insert(all.containers.end(), own.containers.begin(), own.containers.end());
+    all.marks.insert(all.marks.end(), own.marks.begin(), own.marks.end());
+  }
+  if (all.marks == marks_) return {};
+  const Result<std::vector<Container>> containers = inspect_containers(all.containers);
+  if (!containers) return fail(containers);
+  for (const Container& each : *containers) {
+    // An owner must first note a container's policy.
+    if (thread_.get_stop_token().stop_requested()) return {};
+    if (auto switched = switch_off_restarts(each); !switched) return switched;
+  }
+  marks_ = std::move(all.marks);
+  return {};
+}
+
+bool ProjectReadiness::read_record(VolumeReader& files) {
+  const std::string stamp = stamp_of_file(files, kProjectRecordName);
+  if (!files.status(kRootInode)) return false;
+  if (record_stamp_ == stamp) return true;
+  Result<VolumeRecord> record = read_volume_record(files);
+  if (!record && record.error().code != ErrorCode::corrupt) return false;
+  // Every host would fail at a damaged one, and the owner says so.
+  record_ = std::move(record).value_or(VolumeRecord());
+  record_stamp_ = stamp;
+  expected_ = record_.projects;
+  std::erase_if(expected_,
+                [](const auto& each) { return !each.second.is_up() || !each.second.is_proven; });
+  docker_due_ = {};
+  return true;
+}
+
+// It does all that it can, and returns the first fault.
+Result<void> ProjectReadiness::prepare_docker(VolumeReader& files) {
+  const Result<std::vector<ListedContainer>> containers = list_containers();
+  const Result<std::vector<DockerVolume>> volumes =
+      containers ? DockerVolume::list(host_.directory) : fail(containers);
+  if (!volumes) return fail(volumes);
+  Result<void> first;
+  for (const bool is_expected : {true, false}) {
+    for (auto [path, project] : record_.projects) {
+      if (expected_.contains(path) != is_expected || thread_.get_stop_token().stop_requested())
+        continue;
+      const auto note = [&first, is_expected, at = path](Result<void> result) {
+        if (first && is_expected) first = naming_project(at, std::move(result));
+      };
+      for (const auto& [name, service] : project.services) {
+        const Result<void> stocked = images_.check(service.image);
+        if (service.wish == Wish::up) note(stocked);
+      }
+      for (const auto& [name, image] : project.other_images) note(images_.check(image));
+      note(check_docker_volumes(project, *volumes));
+      note(check_project_name(project.name, *containers, host_.directory));
+      if (const Result<MachineNeeds> needs = rehearsal_.result(path, project))
+        note(needs->check_docker(*containers, host_.directory));
+      // Another project may name these as external ones.
+      note(provide_networks(project));
+      for (const DockerVolume& each : *volumes) project.bound_volumes.erase(each.name);
+      note(create_recorded_volumes(ProjectDirectory(host_.directory).at(path), project, files));
+    }
+  }
+  return first;
+}
+
+Result<void> ProjectReadiness::check_project(const std::string& path,
+                                             const ProjectRecord& project) const {
+  for (const auto& [name, service] : project.services) {
+    if (service.wish != Wish::up) continue;
+    for (const std::string& outside : service.outside_paths) {
+      if (auto present = check_outside_path(outside, host_.directory); !present) return present;
+    }
+  }
+  const Result<MachineNeeds> needs = rehearsal_.result(path, project);
+  if (!needs) return fail(needs);
+  return needs->check_devices_and_ports(host_.floating_address ? host_.floating_address->text()
+                                                               : "");
 }
 
 }  // namespace quorate::volume

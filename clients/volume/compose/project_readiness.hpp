@@ -1,47 +1,56 @@
-// Finds out whether this machine could run a project, and pulls its images ahead of a takeover.
+// Prepares a standby for the volume's projects, and finds out whether a takeover would work.
 //
-// Threads: one at a time. Calls block, but not for a pull.
+// Threads: one of its own. Any may call it, and no call blocks.
 #pragma once
 
-#include "base/util/waiting.hpp"
-#include "clients/volume/compose/background_job.hpp"
-#include "clients/volume/compose/project_record.hpp"
+#include "clients/volume/compose/container_watch.hpp"
+#include "clients/volume/compose/image_stock.hpp"
+#include "clients/volume/compose/project_rehearsal.hpp"
+#include "clients/volume/host/host_options.hpp"
 
 namespace quorate::volume {
 
-// Returns why this machine's daemon cannot run a project safely, such as that it is Podman, or else
-// an empty text. Errors: those of Docker.
-Result<std::string> describe_foreign_docker();
-// Errors: precondition_failed, for a Docker that cannot be fenced, or without a recent Compose; and
-// those of Docker.
-Result<void> check_docker_and_compose();
-
-// Error: precondition_failed, if another directory has a project of that name here. Compose would
-// take its containers for ours.
-Result<void> check_project_name(const std::string& name, const std::filesystem::path& directory);
-// Error: precondition_failed, if it is missing. Docker would create an empty directory instead.
-Result<void> check_outside_path(const std::string& path);
-
 class ProjectReadiness {
  public:
-  explicit ProjectReadiness(std::filesystem::path directory) : directory_(std::move(directory)) {}
+  // The references outlive it.
+  ProjectReadiness(const HostOptions& host, ContainerWatch& watch);
 
-  // The error says what is missing.
-  Result<void> check(const ProjectRecord& record);
-  // Does not wait.
-  void cancel() { pull_.cancel(); }
+  // Call it in each round of the standby. The files outlive it.
+  void follow(VolumeReader& files);
+  // What is missing. Empty if the standby is ready.
+  std::string problem() const EXCLUDES(mutex_);
+  // For a takeover.
+  void cancel();
 
  private:
-  Result<void> check_volumes(const ServiceRecord& service) const;
-  Result<void> check_image(const ServiceRecord& service);
+  void run(const std::stop_token& stop) EXCLUDES(mutex_);
+  // Returns nullopt while the copy is not shown.
+  std::optional<Result<void>> check(const DockerNews& news);
+  Result<void> keep_containers_down();
+  bool read_record(VolumeReader& files);
+  Result<void> prepare_docker(VolumeReader& files);
+  Result<void> check_project(const std::string& path, const ProjectRecord& project) const;
 
-  const std::filesystem::path directory_;
-  bool has_checked_docker_ = false;
-  BackgroundJob pull_;
-  std::string pulled_;
-  // Of the last pull, if that has failed.
-  std::string pull_problem_;
-  SteadyTime pull_due_;
+  const HostOptions& host_;
+  ContainerWatch& watch_;
+  std::atomic<VolumeReader*> files_ = nullptr;
+  // Only follow() uses it.
+  std::string seen_stamp_;
+  std::optional<std::string> record_stamp_;
+  VolumeRecord record_;
+  // Those that are up, and have started on some host as they are.
+  std::map<std::string, ProjectRecord> expected_;
+  bool has_checked_compose_ = false;
+  std::uint64_t removals_ = 0;
+  std::vector<std::uint64_t> marks_;
+  Result<void> docker_;
+  SteadyTime docker_due_;
+  ImageStock images_;
+  ProjectRehearsal rehearsal_;
+  mutable Mutex mutex_;
+  std::string problem_ GUARDED_BY(mutex_) = kUnrehearsed;
+  SteadyTime checked_at_ GUARDED_BY(mutex_) = SteadyTime::clock::now();
+  std::jthread thread_;
 };
 
 }  // namespace quorate::volume

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <ranges>
 #include <tuple>
 #include <utility>
 
@@ -13,122 +14,180 @@ namespace quorate::volume {
 namespace {
 
 using RunState = ApplicationReport::State;
+using RunCondition = child::Observation::Condition;
 
-constexpr std::chrono::seconds kSettledRoundPause{1};
-constexpr std::chrono::milliseconds kUnsettledRoundPause{250};
-// The user is mending the files, and waits for the result.
-constexpr std::chrono::seconds kBadFilesPause{3};
+constexpr std::chrono::milliseconds kSettledRoundPause{1'000};
+constexpr std::chrono::milliseconds kUnsettledRoundPause{200};
 // For Compose itself, besides the containers' own times.
 constexpr std::chrono::seconds kComposeStopTime{10};
-// After this long without Docker, a container could have started unseen, or cannot be restarted.
-constexpr std::chrono::seconds kMaxDockerSilence{10};
+// A stop waits this long to learn whether the user has just stopped a service.
+constexpr std::chrono::seconds kMaxSettlingTime{1};
 
-}  // namespace
-
-ProjectRun::ProjectRun(const HostOptions& host, const ComposeOptions& options,
-                       ContainerWatch& watch, WorkloadSurroundings surroundings, HostState& state)
-    : host_(host),
-      exits_(state.exits),
-      watch_(watch),
-      surroundings_(std::move(surroundings)),
-      setup_(host, options, watch),
-      admission_(host, options, watch),
-      states_(host.supervision.restarts, surroundings_.cluster.can_work),
-      definition_(host.directory),
-      status_{.failures = state.failures},
-      job_([&watch] { watch.wake(); }) {}
-
-SteadyTime ProjectRun::round(bool must_stop) {
-  const bool is_stop_due = (must_stop || is_leaving_) && phase_ != Phase::stopping;
-  if (is_stop_due) job_.cancel();
-  if (const std::optional<Result<void>> result = job_.take_result(); result && !is_stop_due)
-    end_job(*result);
-  const DockerNews news = watch_.news();
-  if (is_stop_due && !job_.is_running()) begin_stop();
-  if (!news.problem.empty()) {
-    bear_silence(news);
-    return SteadyTime::clock::now() + kSettledRoundPause;
+const char* name_of(const ServiceSight& sight, Wish wish) {
+  using enum ServiceSight::Condition;
+  switch (sight.condition) {
+    case finished: return wish == Wish::up ? "finished" : "stopped";
+    case running: return "running";
+    case starting: return "starting";
+    case paused: return "paused";
+    case unhealthy: return "unhealthy";
+    case stopped: return "stopped";
+    case unstarted:
+    case missing: return wish == Wish::up ? "starting" : "stopped";
+    default: return wish == Wish::up ? "exited" : "stopped";
   }
-  if (changes_ != news.changes || is_unsettled_) {
-    Result<std::vector<Container>> surveyed = admission_.survey();
-    if (!surveyed) {
-      // Docker does not describe a container while it starts or stops it.
-      if (!job_.is_running()) report(RunState::unhealthy, surveyed.error().message);
-      changes_.reset();
-      return SteadyTime::clock::now() + kUnsettledRoundPause;
-    }
-    containers_ = std::move(*surveyed);
-    changes_ = news.changes;
-    std::chrono::milliseconds stop_time = kComposeStopTime;
-    for (const Container& each : containers_) stop_time += each.stop_timeout;
-    status_.stop_timeout = std::max(stop_time, child::kDefaultStopTimeout);
-  }
-  if (!is_stop_due) advance(news);
-  const SteadyTime now = SteadyTime::clock::now();
-  const SteadyTime due =
-      now + (is_unsettled_ || is_leaving_ ? kUnsettledRoundPause : kSettledRoundPause);
-  return retry_at_ > now ? std::min(due, retry_at_) : due;
 }
 
-void ProjectRun::begin(Phase phase, std::function<Result<void>(const ProjectDirectory&)> work) {
-  phase_ = phase;
-  judged_state_ = RunState::starting;
-  health_.reset();
-  job_.start([this, work = std::move(work)](const BackgroundJob::IsUnwanted& is_unwanted) {
-    return work(ProjectDirectory(host_.directory, is_unwanted));
+bool has_service_that_is(ServiceSight::Condition condition, const ProjectSight& sight) {
+  return std::ranges::any_of(sight.judged.services, [condition](const auto& each) {
+    return each.second.condition == condition;
   });
 }
 
-void ProjectRun::end_job(const Result<void>& result) {
-  changes_.reset();
-  if (phase_ == Phase::stopping) {
-    status_.gives_up = is_leaving_;
-  } else if (!result) {
-    has_bad_files_ = result.error().code == ErrorCode::corrupt;
-    note_failure(Phase::down, result.error().message, EXIT_FAILURE);
-  } else if (phase_ == Phase::creating) {
-    // A project that the user is writing for the first time has nothing to take over.
-    const bool is_new = has_bad_files_ && setup_.project().record.name.empty();
-    admission_.adopt(setup_.project(), !std::exchange(has_adopted_, true) && !is_new);
-    note_ = setup_.project().note;
-    phase_ = Phase::created;
-  } else {
-    spdlog::info("The project runs.");
-    // A corrected mistake is no series of failures.
-    if (std::exchange(has_bad_files_, false)) status_.failures = {};
-    phase_ = Phase::running;
-    sound_since_ = SteadyTime::clock::now();
-    if (const std::string& url = host_.supervision.health_url; !url.empty())
-      health_ = std::make_unique<child::HealthCheck>(url, surroundings_.cluster.can_work);
+}  // namespace
+
+ProjectRun::ProjectRun(const ProjectContext& context, const std::string& path, Origin origin,
+                       std::function<bool()> others_work)
+    : context_(context),
+      path_(path),
+      others_work_(std::move(others_work)),
+      activity_{.needs_setup = origin != Origin::found,
+                .is_takeover = origin == Origin::recorded,
+                .interruptions = context.watch.news().interruptions},
+      is_new_(origin == Origin::defined),
+      next_status_{.listed = {.name = survey_.record().name, .path = path}},
+      status_(next_status_),
+      job_([&watch = context.watch] { watch.wake(); }),
+      thread_(std::bind_front(&ProjectRun::run, this)) {}
+
+ProjectStatus ProjectRun::status() const {
+  const MutexLock lock(mutex_);
+  return status_;
+}
+
+void ProjectRun::stop() {
+  if (!must_stop_.exchange(true)) context_.watch.wake();
+}
+
+void ProjectRun::cancel() {
+  is_cancelled_ = true;
+  context_.watch.wake();
+}
+
+void ProjectRun::run(const std::stop_token& stop) {
+  while (!stop.stop_requested() && !is_cancelled_ && !is_over_) {
+    const std::uint64_t changes = context_.watch.news().changes;
+    const std::chrono::milliseconds pause = round();
+    if (!is_cancelled_ && !is_over_)
+      context_.watch.wait_for_change(changes, SteadyTime::clock::now() + pause);
   }
 }
 
-void ProjectRun::advance(const DockerNews& news) {
-  if (job_.is_running() || phase_ == Phase::stopping) return;
-  // A daemon that restarts stops all containers, as if a user had done that.
-  if (std::exchange(interruptions_, news.interruptions) != news.interruptions) phase_ = Phase::down;
-  if (phase_ == Phase::down) {
-    if (!may_retry()) return;
-    if (!has_bad_files_) report(RunState::starting, {});
-    begin(Phase::creating,
-          [this](const ProjectDirectory& directory) { return setup_.create(directory); });
-  } else if (!admission_.objection().empty()) {
-    has_bad_files_ = true;
-    note_failure(Phase::down, admission_.objection(), EXIT_FAILURE);
-  } else if (phase_ == Phase::created) {
-    begin(Phase::starting, [this](const ProjectDirectory& directory) {
-      return directory.compose({"up", "--detach", "--no-build", "--pull", "never"},
-                               setup_.project().pinned_definition);
-    });
-  } else {
-    supervise(news);
-  }
-}
-
-void ProjectRun::supervise(const DockerNews& news) {
+std::chrono::milliseconds ProjectRun::round() {
   const SteadyTime now = SteadyTime::clock::now();
-  ProjectState project = states_.judge(admission_.record(), containers_, news.stopped, now);
-  is_unsettled_ = project.is_unsettled;
+  if (must_stop_ && !stop_at_) stop_at_ = now + kMaxSettlingTime;
+  if (stop_at_ && task_ != Task::stopping) job_.cancel();
+  activity_.has_been_busy |= task_ != Task::none;
+  if (const std::optional<Result<void>> result = job_.take_result()) end_job(*result);
+  if (task_ == Task::stopping || is_over_) return kSettledRoundPause;
+  activity_.is_busy = task_ != Task::none;
+  const DockerNews news = context_.watch.news();
+  if (!activity_.is_busy &&
+      std::exchange(activity_.interruptions, news.interruptions) != news.interruptions)
+    activity_.needs_setup |= is_wanted();
+  const Result<ProjectSight> sight = news.problem.empty()
+                                         ? survey_.look(activity_)
+                                         : fail(ErrorCode::node_unavailable, news.problem);
+  if (sight) activity_.has_been_busy = activity_.is_busy;
+  if (stop_at_) {
+    const bool is_settling =
+        sight &&
+        (sight->is_user_stopping || has_service_that_is(ServiceSight::Condition::settling, *sight));
+    if (!activity_.is_busy && (!is_settling || now >= *stop_at_)) begin_stop();
+  } else if (!news.problem.empty()) {
+    publish(state_without_docker(), {});
+    return kSettledRoundPause;
+  } else if (!sight) {
+    // Docker does not describe a container while it starts or stops it.
+    if (!activity_.is_busy) publish(RunState::unhealthy, sight.error().message);
+  } else {
+    supervise(*sight);
+    if (!sight->judged.is_unsettled && !sight->is_user_starting && !sight->is_user_stopping &&
+        supervisor_.state() != child::Supervisor::State::pausing)
+      return kSettledRoundPause;
+  }
+  return kUnsettledRoundPause;
+}
+
+void ProjectRun::end_job(const Result<void>& result) {
+  const Task task = std::exchange(task_, Task::none);
+  if (task == Task::stopping) {
+    is_over_ = true;
+    return context_.watch.wake();
+  }
+  note_ = setup_.note();
+  is_created_ = result && task == Task::creating;
+  activity_.needs_setup = !result || is_created_;
+  start_error_ = result ? "" : result.error().message;
+  if (!result && !is_wanted() && !stop_at_) {
+    spdlog::warn("{}", about_project(path_, "Cannot prepare it for a start. " + start_error_));
+    activity_.needs_setup = false;
+  }
+  if (result && task == Task::starting) spdlog::info("The project {} runs.", survey_.record().name);
+}
+
+// Works out whether the host has to create the project again.
+void ProjectRun::follow(const ProjectSight& sight) {
+  if (sight.is_changed || is_created_) activity_.is_takeover = false;
+  is_new_ = is_new_ && survey_.record().services.empty();
+  if (!is_wanted()) {
+    // A stopped project gets its images and containers once, for the user's next start.
+    if (!activity_.is_takeover) activity_.needs_setup = false;
+    is_created_ = false;
+    start_error_.clear();
+  } else if (!sight.objection.empty()) {
+    activity_.needs_setup = true;
+    is_created_ = false;
+    start_error_ = sight.objection;
+  } else if (sight.was_started_by_user && !sight.has_started_all) {
+    activity_.needs_setup = true;
+  } else if (sight.is_changed && sight.has_started_all && !is_new_) {
+    activity_.needs_setup = false;
+    start_error_.clear();
+  }
+}
+
+// It adds the verdict of --health to the sight.
+child::Observation ProjectRun::observe(ProjectSight& sight) {
+  ProjectState& project = sight.judged;
+  child::Observation seen{.exit_code = project.exit_code,
+                          .is_changed = sight.is_changed,
+                          .is_proven = survey_.record().is_proven};
+  if (task_ != Task::none || !is_wanted() || sight.is_user_stopping ||
+      (sight.is_user_starting && (activity_.needs_setup || !sight.has_started_all))) {
+    health_.reset();
+    return seen;
+  }
+  if (activity_.needs_setup) {
+    if (start_error_.empty()) {
+      seen.condition = RunCondition::absent;
+      return seen;
+    }
+    if (has_service_that_is(ServiceSight::Condition::settling, sight) &&
+        supervisor_.state() != child::Supervisor::State::pausing)
+      return seen;
+    const bool has_run =
+        sight.objection.empty() &&
+        (project.exit_code != 0 || has_service_that_is(ServiceSight::Condition::unhealthy, sight));
+    seen.condition =
+        has_run && project.has_unstarted ? RunCondition::ended : RunCondition::unstartable;
+    seen.exit_code = EXIT_FAILURE;
+    project.problem = start_error_;
+    return seen;
+  }
+  const std::string& url = context_.host.supervision.health_url;
+  if (!health_ && !url.empty() && path_ == kTopPath)
+    health_ = std::make_unique<child::HealthCheck>(url, context_.cluster.can_work);
   if (health_ && project.state == RunState::running) {
     const child::HealthRecord checks = health_->record();
     project.state = checks.state();
@@ -137,42 +196,117 @@ void ProjectRun::supervise(const DockerNews& news) {
       project.problem.insert(0, "It fails its health checks. ");
     if (checks.is_unhealthy())
       std::ranges::copy_if(
-          containers_, std::back_inserter(project.failed),
+          survey_.containers(), std::back_inserter(project.failed),
           [](const Container& each) { return each.is_service() && each.is_running; });
   }
-  if (const std::optional<ProjectDefinition> edited = definition_.take_change()) {
-    admission_.expect(*edited);
-    watch_.wake();
+  if (project.state == RunState::running || project.has_finished)
+    seen.condition = RunCondition::working;
+  if (!project.failed.empty()) seen.condition = RunCondition::ended;
+  return seen;
+}
+
+void ProjectRun::supervise(ProjectSight sight) {
+  using Action = child::Decision::Action;
+  if (task_ == Task::none) {
+    follow(sight);
+    if (survey_.is_removed() && !sight.is_user_starting) {
+      is_over_ = context_.records.store(path_, std::nullopt).has_value();
+      return context_.watch.include(path_, {}, {});
+    }
+    const bool prepares = !is_wanted() && activity_.needs_setup && !sight.is_user_starting;
+    if (is_created_ || prepares) begin_start(sight);
   }
-  admission_.hazards().look(containers_);
-  judged_state_ = project.state;
-  if (project.failed.empty()) {
-    const std::string& remark = definition_.problem().empty() ? note_ : definition_.problem();
-    phase_ = Phase::running;
-    retry_at_ = {};
-    if (project.state != RunState::running) sound_since_ = now;
-    // A user who stops a service takes the matter in hand.
-    const bool was_tended = std::exchange(is_tended_by_user_, project.is_tended_by_user);
-    if ((is_tended_by_user_ && !was_tended) ||
-        now - sound_since_ >= child::FailureStreak::kLongestPause)
-      status_.failures = {};
-    // Nodes of every release fail the status for this state, and quote the problem.
-    if (const std::string& hazard = admission_.hazards().problem();
-        project.state == RunState::running && !hazard.empty())
-      return report(RunState::unhealthy, hazard);
-    report(project.state, project.problem.empty() ? remark : project.problem);
-  } else if (phase_ == Phase::running) {
-    // Only Compose starts the services that wait for the failed one.
-    note_failure(project.has_unstarted ? Phase::down : Phase::failing, project.problem,
-                 project.exit_code);
-  } else if (may_retry()) {
-    begin(Phase::restarting, [failed = project.failed](const ProjectDirectory&) -> Result<void> {
+  child::Observation seen = observe(sight);
+  const std::chrono::milliseconds now = child::since_boot();
+  if (supervisor_.is_due(now, true) && supervisor_.failures().has_ended_turn()) {
+    seen.others_work = others_work_();
+    seen.successors = context_.cluster.find_successors();
+  }
+  const child::Decision decision = supervisor_.step(now, seen);
+  if (decision.action == Action::start) begin_start(sight);
+  if (decision.action == Action::pause) {
+    last_failure_ = sight.judged.problem;
+    context_.exits.add(decision.exit_code, about_project(path_, last_failure_));
+    spdlog::warn("{}", about_project(path_, supervisor_.describe_pause() + " " + last_failure_));
+  }
+  if (decision.action == Action::yield) {
+    spdlog::warn("Leaving the volume, so that another host tries the project {}.",
+                 survey_.record().name);
+    next_status_.gives_up = true;
+  }
+  list_services(sight);
+  const bool is_failed =
+      seen.condition == RunCondition::ended || seen.condition == RunCondition::unstartable;
+  const bool is_starting = task_ != Task::none || activity_.needs_setup ||
+                           (sight.is_user_starting && !sight.has_started_all);
+  next_status_.has_finished = sight.judged.has_finished && !is_starting && is_wanted();
+  if (!is_wanted()) {
+    judged_state_ = sight.hazard.empty() ? RunState::none : RunState::unhealthy;
+    return publish(judged_state_, sight.hazard);
+  }
+  judged_state_ =
+      is_failed ? RunState::exited : (is_starting ? RunState::starting : sight.judged.state);
+  if (is_starting || is_failed) return publish(judged_state_, {});
+  // Nodes of every release fail the status for this state, and quote the problem.
+  if (judged_state_ == RunState::running && !sight.hazard.empty())
+    return publish(RunState::unhealthy, sight.hazard);
+  const std::string& remark = sight.remark.empty() ? note_ : sight.remark;
+  publish(judged_state_, sight.judged.problem.empty() ? remark : sight.judged.problem);
+}
+
+void ProjectRun::begin(Task task, std::function<Result<void>(const ProjectDirectory&)> work) {
+  task_ = task;
+  health_.reset();
+  job_.start([this, work = std::move(work)](const BackgroundJob::IsUnwanted& is_unwanted) {
+    return work(
+        context_.directory_at(path_).unless([&] { return is_cancelled_ || is_unwanted(); }));
+  });
+}
+
+void ProjectRun::begin_start(const ProjectSight& sight) {
+  // Only Compose starts the services that wait for a failed one.
+  if (!activity_.needs_setup && !sight.judged.has_unstarted) {
+    return begin(Task::restarting, [failed = sight.judged.failed](const ProjectDirectory&) {
+      Result<void> restarted;
       for (const Container& each : failed) {
-        if (auto restarted = signal_container(each, "restart"); !restarted) return restarted;
+        if (restarted) restarted = signal_container(each, "restart");
       }
-      return {};
+      return restarted;
     });
   }
+  activity_.needs_setup = true;
+  const Task task = std::exchange(is_created_, false) ? Task::starting : Task::creating;
+  const Result<void> valid = task == Task::creating && is_wanted()
+                                 ? survey_.prepare_start(supervisor_.failures().count() != 0)
+                                 : survey_.definition().validity();
+  begin(task, [this, task, valid, definition = survey_.definition().definition(),
+               record = survey_.record()](const ProjectDirectory& directory) {
+    // Compose may be missing, whatever the files are.
+    if (!valid) {
+      const Result<void> recent = check_compose_version();
+      return recent ? valid : recent;
+    }
+    return task == Task::creating ? setup_.create(directory, definition, record)
+                                  : setup_.start(directory, definition, record);
+  });
+}
+
+void ProjectRun::begin_stop() {
+  const std::string& name = survey_.record().name;
+  const bool is_defined =
+      survey_.definition().validity() && survey_.definition().definition().name == name;
+  begin(Task::stopping, [this, name, is_defined](const ProjectDirectory& directory) {
+    const auto find_running = [this] {
+      return inspect_containers(context_.watch.known_at(path_).containers)
+                 .value_or(std::vector<Container>()) |
+             std::views::filter(&Container::is_running);
+    };
+    std::ignore = context_.watch.list();
+    if (!name.empty() && !find_running().empty()) std::ignore = directory.stop(name, is_defined);
+    // Compose may have failed, and leaves those of other profiles and projects.
+    for (const Container& each : find_running()) std::ignore = signal_container(each, "stop");
+    return Result<void>();
+  });
 }
 
 // It is never better than when Docker last told.
@@ -180,73 +314,37 @@ RunState ProjectRun::state_without_docker() const {
   const auto has_ended = [](const Container& each) {
     return each.is_service() && each.is_running && !has_processes({each.id});
   };
-  if (std::ranges::any_of(containers_, has_ended)) return RunState::exited;
+  if (std::ranges::any_of(survey_.containers(), has_ended)) return RunState::exited;
   return judged_state_ == RunState::running && health_ ? health_->record().state() : judged_state_;
 }
 
-// The containers that it knows stay fenced. So without a successor, they continue.
-void ProjectRun::bear_silence(const DockerNews& news) {
-  const bool is_running = has_processes(watch_.known());
-  report(is_running ? state_without_docker() : RunState::exited, news.problem);
-  const bool is_long = SteadyTime::clock::now() - news.heard_at >= kMaxDockerSilence;
-  if (status_.gives_up || (is_running && !is_long) ||
-      !surroundings_.cluster.find_successors().has_ready)
-    return;
-  spdlog::warn("{} Leaving the volume to a standby.", news.problem);
-  status_.gives_up = true;
-}
-
-void ProjectRun::note_failure(Phase next, std::string problem, std::uint8_t exit_code) {
-  const SteadyTime now = SteadyTime::clock::now();
-  child::FailureStreak& failures = status_.failures;
-  failures.add(child::since_boot(), exit_code);
-  exits_.add(exit_code, problem);
-  phase_ = next;
-  judged_state_ = RunState::exited;
-  sound_since_ = now;
-  retry_at_ = now + (has_bad_files_
-                         ? std::min<child::FailureStreak::Millis>(failures.pause(), kBadFilesPause)
-                         : failures.pause());
-  if (!has_bad_files_ || problem != last_failure_) {
-    spdlog::warn("Failures in a row on this host: {}. The next start is in {} s. {}",
-                 failures.count(),
-                 std::chrono::round<std::chrono::seconds>(retry_at_ - now).count(), problem);
+void ProjectRun::list_services(const ProjectSight& sight) {
+  next_status_.listed.name = survey_.record().name;
+  next_status_.listed.services.clear();
+  for (const auto& [name, service] : survey_.record().services) {
+    const auto sighted = sight.judged.services.find(name);
+    if (sighted != sight.judged.services.end())
+      next_status_.listed.services.push_back({name, name_of(sighted->second, service.wish)});
   }
-  last_failure_ = std::move(problem);
-  report(RunState::exited, {});
+  std::chrono::milliseconds stop_time = kComposeStopTime;
+  for (const Container& each : survey_.containers()) stop_time += each.stop_timeout;
+  next_status_.stop_timeout = std::max(stop_time, child::kDefaultStopTimeout);
 }
 
-bool ProjectRun::may_retry() {
-  if (SteadyTime::clock::now() < retry_at_) return false;
-  const bool has_failed_here = std::exchange(retry_at_, {}) != SteadyTime();
-  is_leaving_ = has_failed_here && !has_bad_files_ && status_.failures.has_ended_turn() &&
-                surroundings_.cluster.find_successors().has_ready_untried;
-  if (is_leaving_) spdlog::warn("Leaving the volume, so that another host tries the project.");
-  return !is_leaving_;
-}
-
-void ProjectRun::begin_stop() {
-  // As for a command, an end that was asked for leaves no failure with the leader.
-  if (!is_leaving_) status_.report.failures = 0;
-  begin(Phase::stopping,
-        [this, project = admission_.record().name](const ProjectDirectory& directory) {
-          if (!project.empty()) std::ignore = directory.stop(project);
-          // Compose may have failed, and others may use the volume too.
-          const Result<std::vector<Container>> rest = inspect_containers(watch_.list());
-          for (const Container& each : rest.value_or(std::vector<Container>())) {
-            if (each.is_running) std::ignore = signal_container(each, "stop");
-          }
-          return Result<void>();
-        });
-}
-
-void ProjectRun::report(RunState state, std::string problem) {
-  status_.report = {.state = state,
-                    .exit_code = status_.failures.last_exit_code(),
-                    .failures = status_.failures.count()};
-  if (status_.failures.count() == 0) last_failure_.clear();
+void ProjectRun::publish(RunState state, std::string problem) {
+  next_status_.state = state;
+  next_status_.failures = supervisor_.failures();
+  if (next_status_.failures.count() == 0) last_failure_.clear();
   if (problem == last_failure_) problem.clear();
-  status_.problem = last_failure_ + (last_failure_.empty() || problem.empty() ? "" : " ") + problem;
+  next_status_.listed.problem =
+      last_failure_ + (last_failure_.empty() || problem.empty() ? "" : " ") + problem;
+  MutexLock lock(mutex_);
+  const auto essence = [](const ProjectStatus& each) {
+    return std::tuple(each.state, each.listed.problem, each.failures.count(), each.gives_up);
+  };
+  if (essence(std::exchange(status_, next_status_)) == essence(next_status_)) return;
+  lock.unlock();
+  context_.watch.wake();
 }
 
 }  // namespace quorate::volume

@@ -1,98 +1,88 @@
-// Starts a project on an owner, keeps it running, and stops it. Each long step is a job beside the
-// rounds, so that containers are checked meanwhile.
+// Starts one project of an owner, keeps it running and stops it, as a Supervisor decides. Each long
+// step is a job beside its rounds, so that containers are checked meanwhile.
 //
-// Threads: one calls round(), which blocks while Docker or the cluster does. Any may call cancel().
+// Threads: one of its own, so no project waits for another. Any may call it, and no call blocks.
+// Destruction waits for its programs, which it kills.
 #pragma once
 
 #include <memory>
 
-#include "clients/child/health_check.hpp"
-#include "clients/volume/compose/background_job.hpp"
-#include "clients/volume/compose/container_admission.hpp"
-#include "clients/volume/compose/definition_watch.hpp"
-#include "clients/volume/compose/service_states.hpp"
-#include "clients/volume/host/host_state.hpp"
-#include "clients/volume/host/workload.hpp"
+#include "clients/volume/compose/project_setup.hpp"
+#include "clients/volume/compose/project_status.hpp"
+#include "clients/volume/compose/project_survey.hpp"
 
 namespace quorate::volume {
 
-struct ProjectStatus {
-  ApplicationReport report = {.state = ApplicationReport::State::starting};
-  std::string problem = {};
-  child::FailureStreak failures = {};
-  // What its containers may take to stop, one after another.
-  std::chrono::milliseconds stop_timeout = child::kDefaultStopTimeout;
-  // Another host should try.
-  bool gives_up = false;
-};
-
 class ProjectRun {
  public:
-  // The references outlive it.
-  ProjectRun(const HostOptions& host, const ComposeOptions& options, ContainerWatch& watch,
-             WorkloadSurroundings surroundings, HostState& state);
-
-  // Call it at each change of the watch, and at the time that it returns.
-  SteadyTime round(bool must_stop);
-  const ProjectStatus& status() const { return status_; }
-  // Kills the programs of its job.
-  void cancel() { job_.cancel(); }
-
- private:
-  enum class Phase : std::uint8_t {
-    // The whole project is to be created and started, at retry_at_.
-    down,
-    creating,
-    // The new containers are to be checked and recorded.
-    created,
-    starting,
-    running,
-    // Some containers are to be restarted, at retry_at_.
-    failing,
-    restarting,
-    stopping,
+  enum class Origin : std::uint8_t {
+    // The host starts what the record says.
+    recorded,
+    // The host starts all services.
+    defined,
+    // The user is creating its containers.
+    found,
   };
 
-  void begin(Phase phase, std::function<Result<void>(const ProjectDirectory&)> work);
-  void end_job(const Result<void>& result);
-  void advance(const DockerNews& news);
-  void supervise(const DockerNews& news);
-  ApplicationReport::State state_without_docker() const;
-  void bear_silence(const DockerNews& news);
-  // The next attempt is in this phase.
-  void note_failure(Phase next, std::string problem, std::uint8_t exit_code);
-  // Returns false before that time, and if another host is to try instead.
-  bool may_retry();
-  void begin_stop();
-  void report(ApplicationReport::State state, std::string problem);
+  // `others_work` is called on its thread. See Observation.
+  ProjectRun(const ProjectContext& context, const std::string& path, Origin origin,
+             std::function<bool()> others_work);
+  ~ProjectRun() { cancel(); }
 
-  const HostOptions& host_;
-  child::ExitLog& exits_;
-  ContainerWatch& watch_;
-  const WorkloadSurroundings surroundings_;
-  ProjectSetup setup_;
-  ContainerAdmission admission_;
-  ServiceStates states_;
-  DefinitionWatch definition_;
+  ProjectStatus status() const EXCLUDES(mutex_);
+  // Stops its containers in their order. That is not the user's wish.
+  void stop();
+  // It has stopped, or the user has removed the project.
+  bool is_over() const { return is_over_; }
+  // Kills its programs, and starts no others.
+  void cancel();
+
+ private:
+  enum class Task : std::uint8_t { none, creating, starting, restarting, stopping };
+
+  void run(const std::stop_token& stop);
+  // Returns the pause until the next.
+  std::chrono::milliseconds round();
+  void end_job(const Result<void>& result);
+  void follow(const ProjectSight& sight);
+  child::Observation observe(ProjectSight& sight);
+  void supervise(ProjectSight sight);
+  void begin(Task task, std::function<Result<void>(const ProjectDirectory&)> work);
+  void begin_start(const ProjectSight& sight);
+  void begin_stop();
+  bool is_wanted() const { return is_new_ || survey_.record().is_up(); }
+  ApplicationReport::State state_without_docker() const;
+  void list_services(const ProjectSight& sight);
+  void publish(ApplicationReport::State state, std::string problem) EXCLUDES(mutex_);
+
+  const ProjectContext& context_;
+  const std::string path_;
+  const std::function<bool()> others_work_;
+  std::atomic<bool> must_stop_ = false;
+  std::atomic<bool> is_cancelled_ = false;
+  std::atomic<bool> is_over_ = false;
+  ProjectSurvey survey_{context_, path_, [this] { return is_cancelled_.load(); }};
+  ProjectSetup setup_{context_};
+  child::Supervisor supervisor_{true};
   std::unique_ptr<child::HealthCheck> health_;
-  ProjectStatus status_;
-  Phase phase_ = Phase::down;
-  ApplicationReport::State judged_state_ = ApplicationReport::State::starting;
-  std::vector<Container> containers_;
-  // Of the news at the last survey, and at the last start.
-  std::optional<std::uint64_t> changes_;
-  std::uint64_t interruptions_ = 0;
-  bool is_unsettled_ = false;
-  bool is_tended_by_user_ = false;
-  // The fault is in the volume's files, so another host would fare no better.
-  bool has_bad_files_ = false;
-  bool is_leaving_ = false;
-  bool has_adopted_ = false;
-  std::string note_;
+  HostActivity activity_;
+  Task task_ = Task::none;
+  // Its containers have just been created, and are to start once they are admitted.
+  bool is_created_ = false;
+  // It is to start although its record has no services yet.
+  bool is_new_ = false;
+  // Why the last start has failed. Empty after one that has succeeded.
+  std::string start_error_;
   std::string last_failure_;
-  SteadyTime retry_at_;
-  SteadyTime sound_since_ = SteadyTime::clock::now();
+  std::string note_;
+  // As of the last sight.
+  ApplicationReport::State judged_state_ = ApplicationReport::State::starting;
+  std::optional<SteadyTime> stop_at_;
+  ProjectStatus next_status_;
+  mutable Mutex mutex_;
+  ProjectStatus status_ GUARDED_BY(mutex_);
   BackgroundJob job_;
+  std::jthread thread_;
 };
 
 }  // namespace quorate::volume

@@ -3,138 +3,135 @@
 #include <fmt/chrono.h>
 #include <spdlog/spdlog.h>
 
-#include <ranges>
+#include <algorithm>
 
-#include "clients/volume/compose/accepted_outside.hpp"
+#include "clients/volume/compose/machine_checks.hpp"
 #include "clients/volume/compose/project_images.hpp"
-#include "clients/volume/compose/project_readiness.hpp"
+#include "clients/volume/compose/shared_networks.hpp"
 
 namespace quorate::volume {
+namespace {
 
-Result<void> ProjectSetup::create(const ProjectDirectory& directory) {
-  if (auto noted = note_older_volumes(); !noted) return noted;
-  if (auto read = read_files(directory); !read) {
-    // Then Compose or Docker has failed, whatever the files are.
-    if (auto usable = check_docker_and_compose(); !usable) return usable;
-    return fail(ErrorCode::corrupt, read.error().message);
+// Fills the directory of a volume, which is missing or empty, at once.
+constexpr const char* kAdoptFiles = R"sh(
+mkdir -p -m 700 .volumes && cd .volumes && rm -rf "./$1 (incomplete)" &&
+cp -a -T "$0" "./$1 (incomplete)" && mv -T "./$1 (incomplete)" "./$1" && sync .)sh";
+
+Result<void> compose_services(const ProjectDirectory& directory, std::vector<std::string> words,
+                              const std::vector<std::string>& services, const PinnedImages& pins) {
+  if (services.empty()) return {};
+  // Compose still keeps the order among those that are named.
+  words.insert(words.end(), {"--no-deps", "--"});
+  words.insert(words.end(), services.begin(), services.end());
+  return directory.compose(words, pins);
+}
+
+}  // namespace
+
+std::vector<std::string> services_with(std::initializer_list<Wish> wishes,
+                                       const ProjectDefinition& definition,
+                                       const ProjectRecord& record) {
+  std::vector<std::string> names;
+  for (const auto& [name, service] : record.services) {
+    if (definition.all_services.contains(name) && std::ranges::count(wishes, service.wish) != 0)
+      names.push_back(name);
   }
-  const ProjectDefinition& definition = project_.definition;
-  if (auto able = check_machine(); !able) return able;
-  if (auto kept = keep_accepted_outside(directory, options_.accepted_outside); !kept)
-    spdlog::warn("Cannot store --accept-outside in the volume. {}", kept.error().message);
-  if (!has_cleared_) {
-    if (auto cleared = clear_former_ownership(directory); !cleared) return cleared;
-    has_cleared_ = true;
-  }
+  return names;
+}
+
+Result<void> ProjectSetup::create(const ProjectDirectory& directory,
+                                  const ProjectDefinition& definition,
+                                  const ProjectRecord& record) {
+  if (auto able = check_machine(directory, definition, record); !able) return able;
   for (const auto& [name, key] : definition.volumes) {
-    if (auto provided = provide_volume(directory, name, key); !provided) return provided;
+    const Result<DockerVolume> volume = DockerVolume::find(name, directory.top());
+    if (!volume) return fail(volume);
+    if (volume->kind != DockerVolume::Kind::ordinary) continue;
+    if (auto replaced = replace_ordinary(directory, *volume, definition); !replaced)
+      return replaced;
   }
-  const auto names = definition.volumes | std::views::keys;
-  watch_.include(definition.name, {names.begin(), names.end()});
-  Result<std::string> pinned = provide_images(directory, definition, project_.record);
-  if (!pinned) return fail(pinned);
-  project_.pinned_definition = std::move(*pinned);
+  if (auto bound = provide_bound_volumes(directory, definition, context_.files); !bound)
+    return bound;
+  if (auto provided = provide_networks(record); !provided) return provided;
+  Result<PinnedImages> pins = provide_images(directory, definition, record, context_.records.all());
+  if (!pins) return fail(pins);
+  pins_ = std::move(*pins);
   if (!has_built_) {
-    if (auto built = build_images(directory, definition, project_.record); !built) return built;
+    if (auto built = build_images(directory, definition, record); !built) return built;
     has_built_ = true;
   }
   // The definition's pull_policy could move a tag again.
-  return directory.compose({"create", "--pull", "missing"}, project_.pinned_definition);
+  return compose_services(directory, {"up", "--no-start", "--pull", "missing"},
+                          services_with({Wish::up, Wish::stopped}, definition, record), pins_);
 }
 
-Result<void> ProjectSetup::note_older_volumes() {
-  if (has_noted_older_) return {};
-  const Result<JsonTree> volumes = ask_docker({.path = "/volumes"});
-  if (!volumes) return fail(volumes);
-  for (const JsonTree& each : json_field(*volumes, "Volumes")) {
-    if (json_field(each, "Options").empty()) older_volumes_.insert(json_text(each, "Name"));
-  }
-  has_noted_older_ = true;
-  return {};
+Result<void> ProjectSetup::start(const ProjectDirectory& directory,
+                                 const ProjectDefinition& definition,
+                                 const ProjectRecord& record) const {
+  return compose_services(directory,
+                          {"up", "--detach", "--no-recreate", "--no-build", "--pull", "never"},
+                          services_with({Wish::up}, definition, record), pins_);
 }
 
-Result<void> ProjectSetup::read_files(const ProjectDirectory& directory) {
-  Result<ProjectDefinition> definition = directory.load_definition();
-  if (!definition) return fail(definition);
-  const Result<std::string> text = directory.read_file(kProjectRecordName);
-  Result<ProjectRecord> record = text ? ProjectRecord::parse(*text) : fail(text);
-  if (!record) return fail(record);
-  // By default, it is named after the directory, and so are its volumes and networks.
-  if (!record->name.empty() && record->name != definition->name)
-    spdlog::warn("The project {} is now named {}.", record->name, definition->name);
-  project_.definition = std::move(*definition);
-  project_.record = std::move(*record);
-  return {};
-}
-
-Result<void> ProjectSetup::check_machine() const {
-  const ProjectDefinition& definition = project_.definition;
-  for (const auto& [name, service] : project_.record.services) {
-    const auto defined = definition.services.find(name);
-    for (const std::string& path : service.outside_paths) {
-      if (defined == definition.services.end() || !defined->second.bound_paths.contains(path))
-        continue;
-      if (auto present = check_outside_path(path); !present) return present;
+Result<void> ProjectSetup::check_machine(const ProjectDirectory& directory,
+                                         const ProjectDefinition& definition,
+                                         const ProjectRecord& record) const {
+  for (const std::string& name : services_with({Wish::up}, definition, record)) {
+    for (const std::string& path : record.services.at(name).outside_paths) {
+      if (!definition.all_services.at(name).bound_paths.contains(path)) continue;
+      if (auto present = check_outside_path(path, directory.top()); !present) return present;
     }
   }
   for (const auto& [name, key] : definition.volumes) {
-    const Result<DockerVolume> volume = DockerVolume::find(name, host_.directory);
+    const Result<DockerVolume> volume = DockerVolume::find(name, directory.top());
     if (!volume) return fail(volume);
     if (volume->kind == DockerVolume::Kind::elsewhere ||
-        (volume->kind == DockerVolume::Kind::ordinary && older_volumes_.contains(name)))
+        (volume->kind == DockerVolume::Kind::ordinary && context_.older_volumes.contains(name)))
       return volume_in_the_way(name);
   }
-  return check_project_name(definition.name, host_.directory);
-}
-
-// Its containers and volumes may still refer to its dead mount.
-Result<void> ProjectSetup::clear_former_ownership(const ProjectDirectory& directory) {
-  const Result<std::vector<ListedContainer>> containers = watch_.list();
+  // Compose would take the other's containers for this one's.
+  for (const auto& [path, other] : context_.records.all().projects) {
+    if (other.name == definition.name && other.is_up() && path != directory.relative() &&
+        (!record.is_up() || !context_.watch.known_at(path).containers.empty()))
+      return fail(ErrorCode::precondition_failed, "The project in " + path + " is named " +
+                                                      other.name + " too. Rename one of them.");
+  }
+  const Result<std::vector<ListedContainer>> containers = list_containers();
   if (!containers) return fail(containers);
-  for (const ListedContainer& each : *containers) {
-    if (!is_defined_in(each, directory.path())) continue;
-    if (auto removed = remove_container(each, options_.discards_anonymous_volumes); !removed)
-      return removed;
-  }
-  for (const auto& [name, key] : project_.definition.volumes) {
-    const Result<DockerVolume> own = DockerVolume::find(name, directory.path());
-    if (!own) return fail(own);
-    if (own->kind != DockerVolume::Kind::replicated) continue;
-    if (auto renewed = clear_bound_volume(directory, *own, key); !renewed) return renewed;
-  }
-  return {};
-}
-
-Result<void> ProjectSetup::provide_volume(const ProjectDirectory& directory,
-                                          const std::string& name, const std::string& key) {
-  const Result<DockerVolume> volume = DockerVolume::find(name, directory.path());
-  if (!volume) return fail(volume);
-  if (volume->kind == DockerVolume::Kind::ordinary) {
-    if (auto kept = set_aside(*volume); !kept) return kept;
-  }
-  return create_bound_volume(directory, project_.definition.name, name, key);
+  return check_project_name(definition.name, *containers, directory.top());
 }
 
 // The user's own `docker compose up` has created it, and a container may have written to it.
-Result<void> ProjectSetup::set_aside(const DockerVolume& volume) {
+Result<void> ProjectSetup::replace_ordinary(const ProjectDirectory& directory,
+                                            const DockerVolume& volume,
+                                            const ProjectDefinition& definition) {
   const Result<std::vector<ListedContainer>> containers = list_containers();
   if (!containers) return fail(containers);
   for (const ListedContainer& each : *containers) {
     if (!each.uses_volume(volume.name)) continue;
-    if (each.project != project_.definition.name) return volume_in_the_way(volume.name);
-    if (auto removed = remove_container(each, options_.discards_anonymous_volumes); !removed)
+    if (each.project != definition.name) return volume_in_the_way(volume.name);
+    if (auto removed = remove_container(each, context_.options.discards_anonymous_volumes);
+        !removed)
       return removed;
   }
-  if (std::error_code error; !std::filesystem::is_empty(volume.files, error)) {
-    const std::filesystem::path copy =
-        host_.cache /
-        fmt::format("set-aside-{:%Y%m%dT%H%M%SZ}-{}", fmt::gmtime(std::time(nullptr)), volume.name);
-    if (auto copied = copy_docker_volume(volume, copy); !copied) return copied;
-    project_.note = "The Docker volume " + volume.name +
-                    " was not replicated, and has been replaced. Its files are in " +
-                    copy.string() + ".";
-    spdlog::warn("{}", project_.note);
+  if (std::error_code error; std::filesystem::is_empty(volume.files, error))
+    return remove_docker_volume(volume.name);
+  const std::string& key = definition.volumes.at(volume.name);
+  const OrErrno<struct stat> own = context_.files.status_at(
+      std::filesystem::path(directory.relative()) / kVolumesDirectory / key);
+  if (!own || context_.files.names(own->st_ino) == std::vector<std::string>()) {
+    if (auto moved = directory.run({"sh", "-c", kAdoptFiles, volume.files, key}); !moved)
+      return fail(moved);
+    spdlog::info("Moved the files of the Docker volume {} into the volume.", volume.name);
+    return remove_docker_volume(volume.name);
   }
+  const std::filesystem::path copy =
+      context_.host.cache /
+      fmt::format("set-aside-{:%Y%m%dT%H%M%SZ}-{}", fmt::gmtime(std::time(nullptr)), volume.name);
+  if (auto copied = copy_docker_volume(volume, copy); !copied) return copied;
+  note_ = "The Docker volume " + volume.name +
+          " was not replicated, and has been replaced. Its files are in " + copy.string() + ".";
+  spdlog::warn("{}", note_);
   return remove_docker_volume(volume.name);
 }
 

@@ -15,15 +15,40 @@
 
 namespace quorate::volume {
 
+struct ServiceSight {
+  // Of several containers, the last in this order counts.
+  enum class Condition : std::uint8_t {
+    // It has exited with 0, and is meant to.
+    finished,
+    stopped,
+    running,
+    starting,
+    // It has just exited, and Docker may yet tell that a user has stopped it.
+    settling,
+    paused,
+    unhealthy,
+    // It has no container.
+    missing,
+    // It should run, and its container has never been started.
+    unstarted,
+    crashed,
+  };
+
+  Condition condition = Condition::finished;
+  bool has_container = true;
+};
+
 struct ProjectState {
+  // Those of the record.
+  std::map<std::string, ServiceSight> services = {};
   ApplicationReport::State state = ApplicationReport::State::running;
   // The worst thing about it, or empty.
   std::string problem = {};
   std::uint8_t exit_code = 0;
   // Those that the host should start again.
   std::vector<Container> failed = {};
-  // A user has stopped, paused or removed a service.
-  bool is_tended_by_user = false;
+  // No service runs, and none has failed or been stopped.
+  bool has_finished = false;
   // A service has never run. It may be waiting for one that has failed.
   bool has_unstarted = false;
   // The verdict may change without an event of Docker.
@@ -49,9 +74,11 @@ class ServiceStates {
     std::int64_t excused_checks = 0;
   };
 
-  void judge_running(const Container& container, Run& run, child::HealthRecord::Millis time,
-                     ProjectState& project) const;
-  void judge_ended(const Container& container, bool is_stopped, ProjectState& project);
+  ServiceSight::Condition judge_running(const Container& container, Run& run,
+                                        child::HealthRecord::Millis time,
+                                        ProjectState& project) const;
+  ServiceSight::Condition judge_ended(const Container& container, bool is_stopped,
+                                      ProjectState& project);
 
   const bool restarts_all_;
   const std::function<bool()> can_work_;

@@ -1,5 +1,9 @@
 #include "clients/volume/copy/patient_link.hpp"
 
+#include <sys/stat.h>
+
+#include <filesystem>
+
 #include "base/util/waiting.hpp"
 #include "clients/fuse/patience.hpp"
 
@@ -49,6 +53,23 @@ Result<void> PatientLink::list(DirectoryQuery wanted, const EntryVisitor& visit)
       return fail(ErrorCode::corrupt, "The listing of a directory does not advance.");
     wanted.from = reply->next_name;
   }
+}
+
+Result<InodeRow> PatientLink::find(const std::string& path) {
+  InodeRow found{.id = kRootInode, .mode = S_IFDIR};
+  for (const std::filesystem::path& part :
+       std::filesystem::path("/" + path).lexically_normal().relative_path()) {
+    if (part.empty()) continue;
+    const InodeRow directory = std::exchange(found, {});
+    if (!S_ISDIR(directory.mode) || part.native().size() > kMaxNameBytes) break;
+    const auto take_first = [&](const std::string& name, const InodeRow& row) {
+      if (name == part.native()) found = row;
+      return false;
+    };
+    if (auto listed = list({.directory = directory.id, .from = part}, take_first); !listed)
+      return fail(listed);
+  }
+  return found;
 }
 
 }  // namespace quorate::volume

@@ -28,6 +28,8 @@ class PatientLink {
   Result<VolumeState> state();
   // Visits the names in their order. A long listing is not as of one instant.
   Result<void> list(DirectoryQuery wanted, const EntryVisitor& visit);
+  // The path begins at the volume's top, and no link is followed. The id is 0 if it is missing.
+  Result<InodeRow> find(const std::string& path);
 
  private:
   const ClusterClient cluster_;

@@ -105,8 +105,12 @@ class HostProcess {
   void forget_mended_failures() {
     constexpr std::chrono::seconds kMendedCheckPause{2};
     if (state_.failures.count() == 0 || fuse::Clock::now() < mended_check_due_) return;
-    if (has_sound_application(cluster_, link_->address())) {
-      spdlog::info("The command works on another host, so its failures here no longer count.");
+    const SteadyTime now = fuse::Clock::now();
+    if (!has_sound_application(cluster_, link_->address(), state_.failed_project)) {
+      unsound_at_ = now;
+    } else if (state_.failed_project.empty() ||
+               now - unsound_at_ >= child::FailureStreak::kLongestPause) {
+      spdlog::info("The application works on another host, so its failures here no longer count.");
       state_.failures = {};
       tried_failures_ = 0;
     }
@@ -197,6 +201,7 @@ class HostProcess {
     report.exits = state_.exits.list();
     if (is_owner) {
       report.application = application_.report(!probe_->problem().empty());
+      if (workload_ != nullptr) report.projects = workload_->projects();
       // Such as a port that is taken. The host's exit code stands in for the command's.
       if (has_failed_ && workload_ != nullptr && report.application.failures == 0)
         report.application = {
@@ -230,6 +235,7 @@ class HostProcess {
   std::optional<OwnerWatch> watch_;
   std::optional<CacheProbe> probe_;
   SteadyTime mended_check_due_;
+  SteadyTime unsound_at_ = fuse::Clock::now();
   // The latest that the follower has accepted.
   VolumeState followed_;
   bool is_rewound_ = false;

@@ -101,8 +101,8 @@ Result<void> restart_host(const HostOptions& options, const HostState& state,
   ::prctl(PR_GET_NAME, head.process_name.data());
   std::string bytes(reinterpret_cast<const char*>(&head), sizeof(head));
   for (const std::string& text :
-       {client.url, client.authorities, client.authorization, options.directory.native(),
-        options.cache.native(), options.working_directory.native()})
+       {client.url, client.authorities, client.authorization, state.failed_project,
+        options.directory.native(), options.cache.native(), options.working_directory.native()})
     bytes += text + '\0';
   bytes += texts_of_exits(state.exits);
   close_own_descriptors_at_exec();
@@ -132,7 +132,8 @@ Result<void> resume_host(HostOptions& options, HostState& state, ClientOptions& 
   RestartHead head;
   file.read(reinterpret_cast<char*>(&head), sizeof(head));
   // The login must go to the server that it is for, whatever the defaults lead to by now.
-  for (std::string* const text : {&client.url, &client.authorities, &client.authorization})
+  for (std::string* const text :
+       {&client.url, &client.authorities, &client.authorization, &state.failed_project})
     std::getline(file, *text, '\0');
   client.is_of_root = head.is_of_root;
   client.keeps_members = head.keeps_members;

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <chrono>
+#include <string>
 
 #include "clients/child/exit_log.hpp"
 #include "clients/child/failure_streak.hpp"
@@ -15,6 +16,8 @@ struct HostState {
   bool yields = false;
   // Of its command, or of the project for which it has left the volume.
   child::FailureStreak failures = {};
+  // The path of that project, or empty.
+  std::string failed_project = {};
   child::ExitLog exits = {};
   // See OwnerWatch::Link.
   std::chrono::milliseconds stays_stuck_until{0};

@@ -19,6 +19,8 @@ namespace {
 constexpr std::chrono::seconds kWatchdogPause{1};
 constexpr std::chrono::seconds kMoveCheckPause{1};
 constexpr std::chrono::seconds kMaxWriteBackTime{25};
+// For the last commit, after the application has ended.
+constexpr std::chrono::seconds kLastCommitTime{90};
 constexpr std::chrono::milliseconds kDeliveryPause{20};
 // If a commit takes longer, a failed health check may be the cluster's fault.
 constexpr std::chrono::seconds kPromptCommitTime{1};
@@ -84,7 +86,10 @@ bool LocalApplication::poll_stop_request() {
     manager_.report_status(status_);
     next_report_ = fuse::Clock::now() + kWatchdogPause;
   }
-  return signals_.is_stop_requested() || signals_.has_relayed_stop();
+  const bool is_requested = signals_.is_stop_requested() || signals_.has_relayed_stop();
+  if (is_requested && workload_ != nullptr && !std::exchange(has_asked_for_time_, true))
+    manager_.ask_for_time(workload_->stop_timeout() + kLastCommitTime);
+  return is_requested;
 }
 
 // A standby that runs the application itself is ready, or the machine would never finish booting.
@@ -111,7 +116,9 @@ Result<void> LocalApplication::start(VolumeTree& tree, Shipper& shipper, Respons
   if (options_.floating_address) {
     if (auto added = address_.start(*options_.floating_address, lease_left); !added) return added;
   }
-  calls_.emplace(tree, shipper, options_.sync);
+  VolumeCalls::BeforeReading before_reading;
+  if (workload_ != nullptr) before_reading = std::bind_front(&Workload::prepare_reading, workload_);
+  calls_.emplace(tree, shipper, options_.sync, std::move(before_reading));
   gate.follow(calls_->mirrors());
   if (!options_.relay.ports.empty()) {
     Result<std::unique_ptr<ResponseRelay>> relay = start_relay(options_.relay, gate);
@@ -139,7 +146,8 @@ Result<void> LocalApplication::start(VolumeTree& tree, Shipper& shipper, Respons
     return shipper.wait_for(shipper.request_commit(), kPromptCommitTime) &&
            lease_left().count() > 0;
   };
-  return workload_->start({.lease_left = lease_left,
+  return workload_->start({.tree = &tree,
+                           .lease_left = lease_left,
                            .cluster = {.can_work = can_work, .find_successors = find_successors_},
                            .fuse_device = mount_.device(),
                            .open_files = open_files_});

@@ -93,6 +93,7 @@ class LocalApplication final : public HostedApplication {
   SteadyTime successor_check_due_;
   StallWatch rounds_;
   bool is_mounted_ = false;
+  bool has_asked_for_time_ = false;
   bool is_terminated_ = false;
   bool keeps_responses_ = false;
 };

@@ -5,6 +5,8 @@
 #include <cstdlib>
 #include <sstream>
 
+#include "clients/volume/copy/path_kinds.hpp"
+
 namespace quorate::volume {
 namespace {
 
@@ -34,12 +36,13 @@ Result<void> check_program(const std::string& program, const HostOptions& option
 
 }  // namespace
 
-bool leads_into(std::filesystem::path path, const std::filesystem::path& directory) {
+std::optional<std::filesystem::path> path_within(std::filesystem::path path,
+                                                 const std::filesystem::path& directory) {
   for (int links = 0; links < kMaxFollowedLinks && !path.empty(); ++links) {
     std::error_code error;
     const std::filesystem::path whole = std::filesystem::absolute(path, error);
     // The working directory may be in a former mount.
-    if (error) return true;
+    if (error) return path;
     // After the first link, `path` collects its target and the remaining names.
     path.clear();
     std::filesystem::path reached;
@@ -48,13 +51,15 @@ bool leads_into(std::filesystem::path path, const std::filesystem::path& directo
         path /= name;
         continue;
       }
-      reached = (reached / name).lexically_normal();
-      if (reached == directory) return true;
+      if (name.empty() || name == ".") continue;
+      reached = name == ".." ? reached.parent_path() : reached / name;
+      if (is_within(reached, directory)) continue;
       const std::filesystem::path target = std::filesystem::read_symlink(reached, error);
       if (!error) path = reached.parent_path() / target;
     }
+    if (path.empty() && is_within(reached, directory)) return reached.lexically_relative(directory);
   }
-  return false;
+  return std::nullopt;
 }
 
 bool is_same_place(const std::filesystem::path& path, const std::filesystem::path& directory) {

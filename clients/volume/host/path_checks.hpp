@@ -7,8 +7,13 @@
 
 namespace quorate::volume {
 
-// Unlike canonical(), it follows dangling links, and never looks into the directory.
-bool leads_into(std::filesystem::path path, const std::filesystem::path& directory);
+// Returns it from the directory on, which itself is ".", or nullopt if it leads elsewhere. Unlike
+// canonical(), it follows dangling links, and never looks into the directory.
+std::optional<std::filesystem::path> path_within(std::filesystem::path path,
+                                                 const std::filesystem::path& directory);
+inline bool leads_into(const std::filesystem::path& path, const std::filesystem::path& directory) {
+  return path_within(path, directory).has_value();
+}
 // This one may look at it.
 bool is_same_place(const std::filesystem::path& path, const std::filesystem::path& directory);
 

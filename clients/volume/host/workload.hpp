@@ -1,7 +1,7 @@
 // What a host runs on its volume: a command, or a project of containers.
 //
-// Threads: the main thread, but any may call contains(), report() and problem(). After stand_by(),
-// calls return promptly.
+// Threads: the main thread, but any may call the const functions and prepare_reading(). After
+// stand_by(), calls return promptly.
 #pragma once
 
 #include <sys/resource.h>
@@ -19,6 +19,8 @@ namespace quorate::volume {
 
 // Any thread may call its functions.
 struct WorkloadSurroundings {
+  // It outlives the workload.
+  VolumeTree* tree = nullptr;
   // Nothing of the workload may run after this time, until it grows again.
   std::function<std::chrono::milliseconds()> lease_left;
   child::ClusterQuestions cluster;
@@ -40,6 +42,8 @@ class Workload {
   virtual void reap_others() = 0;
 
   virtual Result<void> start(WorkloadSurroundings surroundings) = 0;
+  // See VolumeCalls::BeforeReading. It may come before start().
+  virtual void prepare_reading(InodeId /*inode*/, pid_t /*thread*/) {}
   // As those of HostedApplication.
   virtual Result<std::optional<int>> poll() = 0;
   virtual bool gives_up() const = 0;
@@ -55,6 +59,7 @@ class Workload {
   // See MountReport.
   virtual ApplicationReport report() const = 0;
   virtual std::string problem() const { return {}; }
+  virtual std::vector<ProjectReport> projects() const { return {}; }
 };
 
 }  // namespace quorate::volume

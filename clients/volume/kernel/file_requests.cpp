@@ -90,6 +90,7 @@ void add_file_requests(fuse_lowlevel_ops& operations) {
   operations.open = [](fuse_req_t request, fuse_ino_t inode, fuse_file_info* info) {
     const bool writes = (info->flags & O_ACCMODE) != O_RDONLY;
     if (writes && !accept_outcome(request, tree_of(request).prepare_writing(inode))) return;
+    if (!writes) calls_of(request).prepare_reading(inode, fuse_req_ctx(request)->pid);
     attach_handle(request, inode, *info, false);
     fuse_reply_open(request, info);
   };

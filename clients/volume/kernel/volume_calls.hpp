@@ -45,8 +45,21 @@ inline OrErrno<std::uint64_t> seek_without_holes(std::uint64_t size, std::uint64
 
 class VolumeCalls {
  public:
-  VolumeCalls(VolumeTree& tree, Shipper& shipper, SyncMode mode)
-      : tree_(tree), shipper_(shipper), mode_(mode), sqlite_(tree), mirrors_(tree, sqlite_) {}
+  // Gets the file and the id of a thread that opens it only to read. That waits meanwhile.
+  using BeforeReading = std::function<void(InodeId inode, pid_t thread)>;
+
+  VolumeCalls(VolumeTree& tree, Shipper& shipper, SyncMode mode,
+              BeforeReading before_reading = nullptr)
+      : tree_(tree),
+        shipper_(shipper),
+        mode_(mode),
+        before_reading_(std::move(before_reading)),
+        sqlite_(tree),
+        mirrors_(tree, sqlite_) {}
+
+  void prepare_reading(InodeId inode, pid_t thread) const {
+    if (before_reading_) before_reading_(inode, thread);
+  }
 
   VolumeTree& tree() { return tree_; }
   WalMirrors& mirrors() { return mirrors_; }
@@ -102,6 +115,7 @@ class VolumeCalls {
   VolumeTree& tree_;
   Shipper& shipper_;
   const SyncMode mode_;
+  const BeforeReading before_reading_;
   SqliteCommits sqlite_;
   WalMirrors mirrors_;
   // The kernel writes a mapping back through any handle of its file, so these count for all.

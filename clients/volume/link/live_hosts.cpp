@@ -16,7 +16,8 @@ std::optional<LiveHost> live_host_in(const JsonTree& host) {
                   .lag_ms = host.value("lag_ms", std::int64_t{0}),
                   .address = host.value("address", ""),
                   .problem = host.value("problem", ""),
-                  .has_tried = json_number(json_field(host, "application"), "failures") != 0};
+                  .has_tried = json_number(json_field(host, "application"), "failures") != 0,
+                  .has_projects = !json_field(host, "projects").empty()};
 }
 
 // Returns an empty object if the attempt fails.
@@ -72,9 +73,14 @@ bool is_live_owner(const ClusterClient& cluster, const VolumeAddress& volume, Mo
   return hosts.owner && hosts.owner_id == database_id_text(mount);
 }
 
-bool has_sound_application(const ClusterClient& cluster, const VolumeAddress& volume) {
+bool has_sound_application(const ClusterClient& cluster, const VolumeAddress& volume,
+                           const std::string& project) {
   const JsonTree described = try_to_describe(cluster, volume);
   const JsonTree owner = described.value("owner", JsonTree());
+  for (const JsonTree& each : json_field(owner, "projects")) {
+    if (json_text(each, "path") == project)
+      return json_number(each, "failures") == 0 && json_text(each, "state") != "exited";
+  }
   return owner.is_object() && described.value("health", JsonTree::object()).value("ok", false) &&
          owner.value("application", JsonTree::object()).value("failures", 0) == 0;
 }

@@ -20,6 +20,8 @@ struct LiveHost {
   std::string problem = {};
   // The workload has kept failing on this standby, and has not worked anywhere since.
   bool has_tried = false;
+  // It is an owner that lists Compose projects.
+  bool has_projects = false;
 
   bool is_current() const { return lag_ms < kMaxSuccessorLagMs; }
 };
@@ -44,8 +46,9 @@ bool has_better_standby(const ClusterClient& cluster, const VolumeAddress& volum
 // Whether this mount is reporting as the owner. Makes one such attempt, and returns false if that
 // fails.
 bool is_live_owner(const ClusterClient& cluster, const VolumeAddress& volume, MountId mount);
-// Whether its owner's command runs, and has not failed on any host for a minute. Makes one such
-// attempt, and returns false if that fails.
-bool has_sound_application(const ClusterClient& cluster, const VolumeAddress& volume);
+// Whether its owner's command runs, and has not failed on any host for a minute. With the path of a
+// project, whether that has no fault now. Makes one such attempt, and returns false if that fails.
+bool has_sound_application(const ClusterClient& cluster, const VolumeAddress& volume,
+                           const std::string& project);
 
 }  // namespace quorate::volume

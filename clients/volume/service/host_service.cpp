@@ -46,8 +46,7 @@ Result<void> take_directory(ApiClient& server, const HostOptions& options) {
 UnitSettings unit_settings_of(const HostOptions& options,
                               const std::vector<std::string>& arguments) {
   UnitSettings settings{.directory = options.directory,
-                        .arguments = {"run", "--cache", options.cache},
-                        .stop_timeout = options.supervision.stop_timeout};
+                        .arguments = {"run", "--cache", options.cache}};
   std::vector<std::string>& all = settings.arguments;
   all.insert(all.end(), arguments.begin(), arguments.end());
   all.insert(all.end(), {options.name, options.directory});

@@ -14,8 +14,6 @@ namespace {
 constexpr std::string_view kDropInHeading = "# Written by `quorate run --service` for ";
 constexpr std::chrono::seconds kFirstReportTime{20};
 constexpr std::chrono::milliseconds kFirstReportPause{200};
-// For the last commit, after the application has ended.
-constexpr std::chrono::seconds kLastCommitTime{90};
 
 // `doubled` has the characters that systemd would expand there. See systemd.syntax(7).
 std::string unit_text(std::string_view text, std::string_view doubled) {
@@ -42,10 +40,6 @@ std::string drop_in_text(const UnitSettings& settings) {
   text += "\nUser=root\n";
   if (!settings.working_directory.empty())
     text += "WorkingDirectory=-" + unit_text(settings.working_directory.native(), "%") + "\n";
-  if (settings.stop_timeout) {
-    const std::chrono::milliseconds time = *settings.stop_timeout + kLastCommitTime;
-    text += "TimeoutStopSec=" + std::to_string(time.count()) + "ms\n";
-  }
   return text;
 }
 

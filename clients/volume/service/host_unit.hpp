@@ -21,7 +21,6 @@ struct UnitSettings {
   std::filesystem::path working_directory = {};
   // Docker then starts no container at boot before the host watches it.
   bool precedes_docker = false;
-  std::optional<std::chrono::milliseconds> stop_timeout = {};
 };
 
 class HostUnit {

@@ -12,6 +12,7 @@
 #include "clients/volume/sync/history_watch.hpp"
 #include "clients/volume/sync/link_faults.hpp"
 #include "clients/volume/sync/replica_builder.hpp"
+#include "clients/volume/sync/replica_reader.hpp"
 #include "protocol/volumes/volume_rules.hpp"
 
 namespace quorate::volume {
@@ -45,7 +46,12 @@ class CacheFollower final : public Follower {
     if (check_state_) {
       if (const Result<void> checked = check_state_(reply->state); !checked) return fail(checked);
     }
-    Result<bool> is_current = accept(*reply);
+    Result<bool> is_current;
+    reader_.change([&] {
+      is_current = accept(*reply);
+      has_completed_ = is_current && phase_ == Phase::changes && (has_completed_ || *is_current);
+      return has_completed_ ? replica_.get() : nullptr;
+    });
     publish(*reply, is_current.value_or(false));
     return is_current;
   }
@@ -65,18 +71,11 @@ class CacheFollower final : public Follower {
     return progress_;
   }
 
-  std::optional<std::string> read_file(std::string_view name, std::size_t max_bytes) override {
-    if (!progress().is_current) return std::nullopt;
-    const TreeName* const found = replica_->names.find(kRootInode, name);
-    const std::uint64_t size = found == nullptr ? 0 : replica_->inodes.at(found->inode).size;
-    if (size == 0) return std::string();
-    if (size > max_bytes) return std::nullopt;
-    OrObstacle<std::string> bytes = replica_->blocks.read(found->inode, 0, size);
-    return bytes ? std::optional(std::move(*bytes)) : std::nullopt;
-  }
+  VolumeReader& files() override { return reader_; }
 
   std::unique_ptr<VolumeTree> into_tree(const TreeOptions& options) override {
     cancel();
+    reader_.change([] { return nullptr; });
     return std::make_unique<VolumeTree>(std::move(replica_), options);
   }
 
@@ -162,6 +161,9 @@ class CacheFollower final : public Follower {
   // It rests during the comparison, so the changes that follow cover all that happens meanwhile.
   std::uint64_t position_ = 0;
   std::optional<VolumeState> first_state_;
+  // The copy has been complete since it last started over.
+  bool has_completed_ = false;
+  ReplicaReader reader_;
   LinkFaults faults_;
   HistoryWatch history_;
   std::stop_source stop_;

@@ -10,7 +10,7 @@
 
 #include "clients/volume/link/volume_link.hpp"
 #include "clients/volume/tree/volume_cache.hpp"
-#include "clients/volume/tree/volume_tree.hpp"
+#include "clients/volume/tree/volume_reader.hpp"
 
 namespace quorate::volume {
 
@@ -36,9 +36,8 @@ class Follower {
   virtual void cancel() = 0;
   virtual FollowerProgress progress() const = 0;
 
-  // Returns a file at the volume's top, which is empty if there is none. Returns nullopt unless the
-  // copy is current, and the file is sound and within the limit.
-  virtual std::optional<std::string> read_file(std::string_view name, std::size_t max_bytes) = 0;
+  // Any thread may use it. It fails before the copy is complete, and after into_tree().
+  virtual VolumeReader& files() = 0;
 
   // Requires a catch-up after the TakeStep, and ends the follower's use. Its cost does not depend
   // on the volume's size.

@@ -108,8 +108,8 @@ class DatabaseCreation {
         writer_of_past(services_, {.name = wanted_.from, .moment = *wanted_.at});
     if (write) co_return co_await base.make(std::move(*write));
     co_return fail(ErrorCode::malformed_request,
-                   "\"at\" requires a continuous backup, and this server has no --backup-to, or "
-                   "its backups are paused. Without \"at\", the database is forked as it is now.");
+                   "\"at\" requires a continuous backup, which is not set up, or is paused. "
+                   "`quorate config set backup-to DIR` starts it.");
   }
 
   awaitable<Result<DatabaseInfo>> fill_and_name(const DatabaseInfo& unnamed, PendingBase& base) {

@@ -12,7 +12,9 @@ std::string hazard_at(const PathFacts& facts, const std::set<std::string>& accep
                             .source = facts.path,
                             .target = "/app" / facts.path.filename(),
                             .container = "wiki-web-1"};
-  return hazard_of_mount(mount, facts, "/srv/wiki", accepted).value_or(Hazard()).message;
+  return hazard_of_mount(mount, facts, {.top = "/srv/wiki", .project = "/srv/wiki"}, accepted)
+      .value_or(Hazard())
+      .message;
 }
 
 PathFacts bound_directory(const char* path, const char* file_system = "ext4") {

@@ -71,7 +71,6 @@ TEST_CASE("a service that has failed is named before one that waits for it") {
   const ProjectState judged = JudgedProject(true).after(1, {waiting, exited_with(1, "")});
   CHECK(judged.problem == "The service job has exited with 1.");
   CHECK(judged.has_unstarted);
-  CHECK(!judged.is_tended_by_user);
 }
 
 TEST_CASE("a service that a user stops is down but stays so, also if its exit is told first") {
