@@ -51,7 +51,11 @@ Result<void> take_over_docker(ProjectContext& context) {
     if (auto cleared = each.is_of_host() ? clear_bound_volume(each) : Result<void>(); !cleared)
       return cleared;
   }
-  for (const auto& [path, project] : context.records.all().projects) {
+  const VolumeRecord record = context.records.all();
+  for (const auto& [path, project] : record.projects) {
+    if (project.is_up()) std::ignore = provide_fixed_networks(project, record);
+  }
+  for (const auto& [path, project] : record.projects) {
     const auto names = project.bound_volumes | std::views::keys;
     context.watch.include(path, project.name, {names.begin(), names.end()});
     // The project itself tries again, and reports a fault as its own.

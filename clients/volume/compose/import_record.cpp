@@ -65,7 +65,9 @@ Result<VolumeRecord> record_for_import(const std::vector<ImportedProject>& proje
   for (const ImportedProject& project : projects) {
     const std::string path = project.directory.relative();
     ProjectRecord known = all.projects[path];
-    ProjectRecord record{.name = project.definition.name, .networks = known.networks};
+    ProjectRecord record{.name = project.definition.name,
+                         .networks = known.networks,
+                         .fixed_networks = known.fixed_networks};
     for (const auto& [name, service] : project.definition.services) {
       const bool is_known = known.services.contains(name);
       Result<ServiceRecord> entry = record_service_at_rest(project, name, known.services[name]);

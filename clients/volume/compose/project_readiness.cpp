@@ -169,6 +169,9 @@ Result<void> ProjectReadiness::prepare_docker(VolumeReader& files) {
       containers ? DockerVolume::list(host_.directory) : fail(containers);
   if (!volumes) return fail(volumes);
   Result<void> first;
+  for (const auto& [path, project] : expected_) {
+    if (first) first = naming_project(path, provide_fixed_networks(project, record_));
+  }
   for (const bool is_expected : {true, false}) {
     for (auto [path, project] : record_.projects) {
       if (expected_.contains(path) != is_expected || thread_.get_stop_token().stop_requested())

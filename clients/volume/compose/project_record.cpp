@@ -66,6 +66,8 @@ ProjectRecord project_record_in(const JsonTree& json) {
   }
   for (const auto& [name, network] : json_field(json, "networks").items())
     record.networks[name] = to_text(network);
+  for (const auto& [name, network] : json_field(json, "fixed_networks").items())
+    record.fixed_networks[name] = to_text(network);
   return record;
 }
 
@@ -91,6 +93,8 @@ JsonTree project_record_json(const ProjectRecord& record) {
     json["other_images"][name] = image_record_json(image);
   for (const auto& [name, network] : record.networks)
     json["networks"][name] = JsonTree::parse(network);
+  for (const auto& [name, network] : record.fixed_networks)
+    json["fixed_networks"][name] = JsonTree::parse(network);
   return json;
 }
 

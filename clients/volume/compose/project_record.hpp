@@ -74,6 +74,8 @@ struct ProjectRecord {
   std::map<std::string, std::string> bound_volumes = {};
   // For each of its external bridge networks, the body of the request that creates it.
   std::map<std::string, std::string> networks = {};
+  // The same for its own networks with a subnet in the definition.
+  std::map<std::string, std::string> fixed_networks = {};
   // Of the definition that the owner has last found valid. See stamp_of_definition().
   std::string stamp = {};
   // False if it has not started on any host since the user's last change.

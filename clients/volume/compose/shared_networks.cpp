@@ -26,15 +26,19 @@ Result<JsonTree> create_network(const JsonTree& body) {
       {.method = "POST", .path = "/networks/create", .body = body, .time = kNetworkCreationTime});
 }
 
-}  // namespace
+Result<void> remove_network(const JsonTree& network) {
+  return tell_docker({.method = "DELETE",
+                      .path = "/networks/" + json_text(network, "Id"),
+                      .time = kNetworkCreationTime});
+}
 
-void record_networks(const ProjectDefinition& project, ProjectRecord& record) {
-  std::erase_if(record.networks,
-                [&](const auto& each) { return !project.external_networks.contains(each.first); });
-  for (const std::string& name : project.external_networks) {
+void record_bridges(const std::set<std::string>& names,
+                    std::map<std::string, std::string>& requests) {
+  std::erase_if(requests, [&](const auto& each) { return !names.contains(each.first); });
+  for (const std::string& name : names) {
     const Result<JsonTree> network = inspect_network(name);
     if (!network) continue;
-    record.networks.erase(name);
+    requests.erase(name);
     if (json_text(*network, "Driver") != "bridge" || name == "bridge") continue;
     JsonTree body{{"CheckDuplicate", true}};
     for (const char* field :
@@ -42,8 +46,55 @@ void record_networks(const ProjectDefinition& project, ProjectRecord& record) {
       body[field] = json_field(*network, field);
     // With its other labels, a project that defines the network still takes it for its own.
     if (body["Labels"].is_object()) body["Labels"].erase("com.docker.compose.config-hash");
-    record.networks[name] = to_text(body);
+    requests[name] = to_text(body);
   }
+}
+
+std::set<std::string> subnets_of(const JsonTree& network) {
+  std::set<std::string> subnets;
+  for (const JsonTree& each : json_field(json_field(network, "IPAM"), "Config"))
+    subnets.insert(json_text(each, "Subnet"));
+  return subnets;
+}
+
+// Compose creates them again. Docker refuses while a container runs on one.
+void remove_free_networks(const VolumeRecord& volume) {
+  for (const JsonTree& network : ask_docker({.path = "/networks"}).value_or(JsonTree())) {
+    const auto is_own = [&](const auto& each) {
+      return each.second.name == json_text(json_field(network, "Labels"), kProjectLabel) &&
+             !each.second.fixed_networks.contains(json_text(network, "Name"));
+    };
+    if (std::ranges::any_of(volume.projects, is_own)) std::ignore = remove_network(network);
+  }
+}
+
+}  // namespace
+
+void record_networks(const ProjectDefinition& project, ProjectRecord& record) {
+  record_bridges(project.external_networks, record.networks);
+  std::set<std::string> fixed;
+  for (const JsonTree& network : json_field(project.whole, "networks")) {
+    if (!json_field(json_field(network, "ipam"), "config").empty())
+      fixed.insert(json_text(network, "name"));
+  }
+  record_bridges(fixed, record.fixed_networks);
+}
+
+Result<void> provide_fixed_networks(const ProjectRecord& record, const VolumeRecord& volume) {
+  for (const auto& [name, text] : record.fixed_networks) {
+    const JsonTree body = JsonTree::parse(text);
+    if (const Result<JsonTree> present = inspect_network(name)) {
+      const bool is_own = json_text(json_field(*present, "Labels"), kProjectLabel) == record.name;
+      if (!is_own || subnets_of(*present) == subnets_of(body) || !remove_network(*present))
+        continue;
+    }
+    if (create_network(body)) continue;
+    remove_free_networks(volume);
+    if (const Result<JsonTree> created = create_network(body); !created)
+      return fail(created.error().code,
+                  "Cannot create the network " + name + ". " + created.error().message);
+  }
+  return {};
 }
 
 Result<void> provide_networks(const ProjectRecord& record) {
