@@ -4215,6 +4215,69 @@ paths:
         default:
           $ref: '#/components/responses/HttpError'
 
+  /v1/volumes/{name}/options:
+    put:
+      tags: [Mounts]
+      operationId: putVolumeOptions
+      x-permission: admin
+      summary: Store the options of a volume's hosts
+      description: |
+        `quorate run --service` sends this, and `quorate run NAME --service` on another machine then runs them as root.
+        The options of all volumes may have 16 KiB together.
+      parameters:
+        - $ref: '#/components/parameters/DatabaseName'
+        - $ref: '#/components/parameters/RequestId'
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: '#/components/schemas/VolumeOptions'
+            example:
+              arguments: [--compose, --restart, home, /opt/stacks]
+              essentials: [--compose, the directory /opt/stacks]
+              working_directory: ''
+      responses:
+        '200':
+          description: They are stored.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/VolumeOptions'
+              example:
+                arguments: [--compose, --restart, home, /opt/stacks]
+                essentials: [--compose, the directory /opt/stacks]
+                working_directory: ''
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '404':
+          $ref: '#/components/responses/NotFound'
+        '413':
+          $ref: '#/components/responses/TooLarge'
+        '415':
+          $ref: '#/components/responses/UnsupportedMediaType'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        '507':
+          $ref: '#/components/responses/DiskFull'
+        default:
+          $ref: '#/components/responses/HttpError'
+
   /v1/volumes/{name}/move:
     post:
       tags: [Mounts]
@@ -4984,6 +5047,52 @@ paths:
           $ref: '#/components/responses/DiskFull'
         default:
           $ref: '#/components/responses/HttpError'
+  /v1/events:
+    get:
+      tags: [Cluster]
+      operationId: getEvents
+      x-permission: admin
+      summary: The cluster's latest events
+      description: The last 100, newest first. The setting `notify-url` names a URL that gets them.
+      parameters:
+        - $ref: '#/components/parameters/RequestId'
+      responses:
+        '200':
+          description: The events.
+          headers:
+            Quorate-Index:
+              $ref: '#/components/headers/QuorateIndex'
+            X-Request-Id:
+              $ref: '#/components/headers/XRequestId'
+          content:
+            application/json:
+              schema:
+                $ref: '#/components/schemas/ClusterEvents'
+              example:
+                events:
+                  - id: 7
+                    time: '2026-05-01T12:30:00.000Z'
+                    kind: takeover
+                    subject: home
+                    message: Volume home is now on m2. Its host on m1 has stopped reporting.
+                    is_pending: false
+        '400':
+          $ref: '#/components/responses/BadRequest'
+        '401':
+          $ref: '#/components/responses/Unauthenticated'
+        '403':
+          $ref: '#/components/responses/NotPermitted'
+        '429':
+          $ref: '#/components/responses/Overloaded'
+        '500':
+          $ref: '#/components/responses/ServerError'
+        '501':
+          $ref: '#/components/responses/NotSupported'
+        '503':
+          $ref: '#/components/responses/Unavailable'
+        default:
+          $ref: '#/components/responses/HttpError'
+
   /v1/cluster:
     get:
       tags: [Cluster]
@@ -8917,6 +9026,65 @@ components:
           description: Newest first, the last three of each host that runs, or has failed within the last minute.
           items:
             $ref: '#/components/schemas/VolumeExit'
+        options:
+          allOf:
+            - $ref: '#/components/schemas/VolumeOptions'
+          description: Absent unless a service has stored them.
+    VolumeOptions:
+      type: object
+      description: The options with which a volume's hosts run.
+      additionalProperties: false
+      required: [arguments]
+      properties:
+        arguments:
+          type: array
+          minItems: 1
+          items: {type: string}
+          description: What follows `quorate run`.
+        essentials:
+          type: array
+          items: {type: string}
+          description: The options in which all hosts must agree. A standby that differs is not ready.
+        working_directory:
+          type: string
+          description: That of the command. Empty if it does not matter.
+    ClusterEvents:
+      type: object
+      description: The cluster's latest events.
+      required: [events]
+      properties:
+        events:
+          type: array
+          description: Newest first.
+          items:
+            $ref: '#/components/schemas/ClusterEvent'
+    ClusterEvent:
+      type: object
+      description: Something that people should hear of.
+      required: [id, time, kind, subject, message, is_pending]
+      properties:
+        id:
+          type: integer
+          format: int64
+          description: It grows with each event.
+        time:
+          type: string
+          format: date-time
+          description: When the leader noted it.
+        kind:
+          type: string
+          description: |
+            `takeover`, `node_lost`, `node_back`, `standby_lost`, `standby_back`, `application_failing`,
+            `application_back`, `backup_failing` or `backup_back`. Later releases may add others.
+        subject:
+          type: string
+          description: A node, a volume, `VOLUME/PATH` for a Compose project, or `backup`.
+        message:
+          type: string
+          description: For people.
+        is_pending:
+          type: boolean
+          description: Whether `notify-url` has yet to get it.
     VolumeExit:
       type: object
       description: An end of the application that nobody had asked for, or a start that has failed.
@@ -9347,6 +9515,10 @@ components:
         ca_key:
           type: string
           description: The CA's private key, in PEM format, with which the node renews its certificate.
+        volumes:
+          type: array
+          items: {type: string}
+          description: The volumes whose options the cluster stores.
     VacuumRequest:
       type: object
       description: What else to change while the database is rebuilt.

@@ -28,6 +28,14 @@ struct BackupOptions {
   bool operator==(const BackupOptions&) const = default;
 };
 
+// Each URL is empty if it is not set.
+struct NotificationOptions {
+  // Gets each event.
+  std::string notify_url;
+  // Is requested while the status passes.
+  std::string ping_url;
+};
+
 struct ServeConfig {
   HttpOptions http;
   // Its nodes are derived from `databases` and `data_directory`.
@@ -54,6 +62,7 @@ struct ServeConfig {
   std::string audit_log;
   BackupOptions backup;
   HistoryOptions history;
+  NotificationOptions notifications;
   TraceOptions trace;
 };
 

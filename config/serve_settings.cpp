@@ -7,6 +7,7 @@
 #include "config/backup_settings.hpp"
 #include "config/core_settings.hpp"
 #include "config/log_settings.hpp"
+#include "config/notification_settings.hpp"
 #include "config/setting_makers.hpp"
 #include "config/setting_values.hpp"
 #include "config/subscriber_settings.hpp"
@@ -371,6 +372,7 @@ const std::vector<Setting>& serve_settings() {
     add_member_settings(all);
     add_backup_settings(all);
     add_subscriber_settings(all);
+    add_notification_settings(all);
     add_http_settings(all);
     add_core_limits(all);
     add_database_settings(all);

@@ -19,6 +19,8 @@ constexpr auto kClusterSettingNames = std::to_array<std::string_view>(
      // Backups.
      "backup-to", "backup-key-file", "backup-every-ms", "backup-snapshot-every-ms",
      "backup-keep-ms", "backup-check-every-ms",
+     // Notifications.
+     "notify-url", "ping-url",
      // Sizes.
      "max-body-bytes", "max-restore-bytes", "max-ingest-bytes", "max-json-depth", "max-json-values",
      "max-statements", "max-sql-bytes", "max-parameters", "max-parameter-rows", "max-result-rows",
@@ -27,11 +29,11 @@ constexpr auto kClusterSettingNames = std::to_array<std::string_view>(
      "default-timeout-ms", "max-timeout-ms", "key-retention-ms", "statement-time-ms",
      "busy-write-time-ms", "turn-silence-ms", "turn-time-ms", "stream-time-ms"});
 
-constexpr std::array<std::string_view, 19> kCommonSettingNames{
+constexpr std::array<std::string_view, 20> kCommonSettingNames{
     // The cluster's.
     "backup-to", "backup-key-file", "backup-every-ms", "backup-keep-ms", "jwt-keys", "jwt-issuer",
     "jwt-audience", "jwt-role", "cors-origins", "max-body-bytes", "max-result-rows",
-    "default-timeout-ms", "statement-time-ms",
+    "default-timeout-ms", "statement-time-ms", "notify-url",
     // A node's.
     "listen", "data-dir", "tls-cert", "tls-key", "max-result-memory-bytes", "log-level"};
 
@@ -43,6 +45,10 @@ bool is_of_cluster(std::string_view name) {
 
 bool accepts_secret(std::string_view name) {
   return name == "backup-key-file" || name == "jwt-keys";
+}
+
+bool is_secret_url(std::string_view name) {
+  return name == "notify-url" || name == "ping-url";
 }
 
 bool is_common_setting(std::string_view name) {

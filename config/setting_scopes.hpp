@@ -14,6 +14,9 @@ namespace quorate {
 bool is_of_cluster(std::string_view name);
 // Whether the setting may name a file that the nodes pass on, and keep out of the log.
 bool accepts_secret(std::string_view name);
+// Whether it is a URL that may have a secret anywhere after its host. The nodes pass it on like the
+// text of such a file.
+bool is_secret_url(std::string_view name);
 // Whether it is one of the twenty settings that most installations need.
 bool is_common_setting(std::string_view name);
 

@@ -14,6 +14,7 @@
 #include "base/util/error_reason.hpp"
 #include "base/util/random_number.hpp"
 #include "clients/cpp/database_choice.hpp"
+#include "clients/cpp/login_of_root.hpp"
 #include "clients/cpp/problem_particulars.hpp"
 
 namespace quorate {
@@ -298,6 +299,11 @@ ApiClient::Answer ApiClient::answer_in(const FetchedResponse& response,
   }
   std::string said = response.body.substr(0, kMostSaid);
   said.erase(said.find_last_not_of("\r\n ") + 1);
+  if (options.url == ClientOptions().url && said.contains("speaks HTTPS") &&
+      is_node_only_for_root())
+    said =
+        "This machine's node requires a login. Use sudo, or set QUORATE_URL, QUORATE_CA and "
+        "QUORATE_TOKEN.";
   return {.json = fail(code_of(JsonTree::object(), response.status),
                        url() + " answered with status " + std::to_string(response.status) +
                            (said.empty() ? "." : ": " + said),

@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <iostream>
 
@@ -24,6 +25,12 @@ void take_login_of_root(ClientOptions& options) {
   // sudo has dropped QUORATE_URL, which may have named another cluster.
   if (std::getenv("SUDO_USER") != nullptr)
     std::cerr << "quorate: using the cluster of this machine's node, at " << login->url << "\n";
+}
+
+bool is_node_only_for_root() {
+  return ::geteuid() != 0 &&
+         std::ranges::any_of(kServiceRuntimeDirectories,
+                             [](const char* directory) { return ::access(directory, F_OK) == 0; });
 }
 
 bool needs_no_login(const std::string& url, const std::string& authorities) {

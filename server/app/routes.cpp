@@ -10,6 +10,7 @@
 #include "server/api/transactions/transaction_handlers.hpp"
 #include "server/app/metrics_handler.hpp"
 #include "server/diff/diff_handlers.hpp"
+#include "server/events/event_handlers.hpp"
 #include "server/history/feeds/change_handlers.hpp"
 #include "server/history/history_handlers.hpp"
 #include "server/history/shapes/shape_handlers.hpp"
@@ -131,6 +132,8 @@ std::span<const Route> api_routes() {
       {HttpMethod::get, "/v1/volumes", get_volumes, RouteBody::none, Permission::admin},
       {HttpMethod::get, "/v1/volumes/{name}/files", get_volume_files, RouteBody::none,
        Permission::admin},
+      {HttpMethod::put, "/v1/volumes/{name}/options", put_volume_options, RouteBody::json,
+       Permission::admin},
       {HttpMethod::post, "/v1/volumes/{name}/move", post_volume_move, RouteBody::optional_json,
        Permission::admin},
       {HttpMethod::post, "/v1/volumes/{name}/restore", post_volume_restore, RouteBody::json,
@@ -152,6 +155,7 @@ std::span<const Route> api_routes() {
       {HttpMethod::get, "/v1/settings/{name}", get_setting, RouteBody::none, Permission::admin},
       {HttpMethod::put, "/v1/settings/{name}", put_setting, RouteBody::json, Permission::admin},
       {HttpMethod::del, "/v1/settings/{name}", delete_setting, RouteBody::none, Permission::admin},
+      {HttpMethod::get, "/v1/events", get_events, RouteBody::none, Permission::admin},
       {HttpMethod::get, "/v1/cluster", get_cluster, RouteBody::none, Permission::status},
       {HttpMethod::put, "/v1/cluster/mode", put_cluster_mode, RouteBody::json, Permission::admin},
       {HttpMethod::post, "/v1/cluster/leader", post_cluster_leader, RouteBody::json,

@@ -113,7 +113,9 @@ Result<JsonTree> redeem_at(const JoinContact& contact, const std::string& urls,
   return joined;
 }
 
-Result<NodeId> enrol(NodeSetup& setup, const std::string& urls, const JoinToken& token) {
+// `volumes` gets those that this machine could host without any options.
+Result<NodeId> enrol(NodeSetup& setup, const std::string& urls, const JoinToken& token,
+                     std::vector<std::string>& volumes) {
   const Result<JoinContact> contact = find_contact(urls, token);
   if (!contact) return fail(contact);
   if (auto prepared = setup.prepare([&] { return own_address_towards(contact->host); }); !prepared)
@@ -131,6 +133,7 @@ Result<NodeId> enrol(NodeSetup& setup, const std::string& urls, const JoinToken&
   if (!joined) return fail(ErrorCode::io_error, joined.error().message);
 
   NodeId node = joined->value("node", "");
+  if (!setup.flags().is_witness) volumes = joined->value("volumes", std::vector<std::string>());
   const auto authority =
       CertificateAuthority::parse(contact->authority.text, joined->value("ca_key", ""));
   if (!authority) return fail(authority);
@@ -155,11 +158,15 @@ int run_cluster_join(SetupFlags flags, const std::string& urls, const std::strin
       NodeSetup::plan(std::move(flags), "`quorate cluster join`, with the token " + parsed->id);
   if (!setup) return report_setup_failure(setup.error());
   if (setup->is_done()) return setup->start();
-  const Result<NodeId> node = enrol(*setup, urls, *parsed);
+  std::vector<std::string> volumes;
+  const Result<NodeId> node = enrol(*setup, urls, *parsed, volumes);
   if (!node) return report_setup_failure(node.error());
   std::cout << "This machine joins as node " << *node << ", at " << setup->hosts().front()
-            << ". Its settings are in " << setup->config_file().string() << ".\n"
-            << std::flush;
+            << ". Its settings are in " << setup->config_file().string() << ".\n";
+  if (!volumes.empty()) std::cout << "To let it stand by for the cluster's volumes, run:\n";
+  for (const std::string& each : volumes)
+    std::cout << "  sudo quorate run " << on_one_line(each) << " --service\n";
+  std::cout << std::flush;
   std::this_thread::sleep_for(kAdmissionSpreadTime);
   return setup->start();
 }

@@ -39,6 +39,7 @@
 #include "server/cluster/embedded_cluster.hpp"
 #include "server/diff/diff_workers.hpp"
 #include "server/door/door.hpp"
+#include "server/events/event_watch.hpp"
 #include "server/health/health_notifier.hpp"
 #include "server/history/webhooks/webhook_target.hpp"
 #include "server/http/http_server.hpp"
@@ -327,6 +328,7 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
   }
   std::jthread roster = keep_backup_roster(**cluster, !config.backup.to.empty());
   HealthNotifier notifier(manager, services.judged());
+  EventWatch events(services);
   BootstrapCheck bootstrap;
   if (checks_bootstrap) bootstrap.start(process.cluster, *settings);
   ModeCheck mode;
@@ -348,6 +350,7 @@ int run_serve(LoadedConfig loaded, const ReadConfig& read_config,
   const auto delay = delays ? config.http.timeouts.shutdown_delay : std::chrono::milliseconds(0);
   const ShutdownWatchdog deadline(delay + 2 * config.http.timeouts.shutdown + 2 * kLastAnswers);
   notifier.stop();
+  events.stop();
   shut_down(services, history.get(), **server, delay, config.http.timeouts.shutdown);
   diffs.stop();
   // Requests used it until now, and it uses the cluster.

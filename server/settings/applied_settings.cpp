@@ -54,6 +54,16 @@ void AppliedSettings::apply_limits(const ServeConfig& config) {
   for (const Follower& follower : followers_) follower(config);
 }
 
+void AppliedSettings::apply_notifications(const NotificationOptions& options) {
+  const std::lock_guard lock(mutex_);
+  notifications_ = options;
+}
+
+NotificationOptions AppliedSettings::notifications() const {
+  const std::lock_guard lock(mutex_);
+  return notifications_;
+}
+
 Result<void> AppliedSettings::apply_jwt(const JwtOptions& options) {
   if (jwt_ && options == jwt_options_) return {};
   Result<std::unique_ptr<JwtVerifier>> opened = nullptr;

@@ -35,6 +35,7 @@ class AppliedSettings {
   void connect(ServeConfig& config);
 
   void apply_limits(const ServeConfig& config);
+  void apply_notifications(const NotificationOptions& options);
   // These two do nothing if the options are in effect. After an error, no token is accepted, or no
   // backup is kept. The second blocks until the former backup has the latest writes.
   Result<void> apply_jwt(const JwtOptions& options);
@@ -49,14 +50,16 @@ class AppliedSettings {
   std::shared_ptr<JwtVerifier> jwt() const;
   // Its target is empty if no backup is kept.
   BackupOptions backup_options() const;
+  NotificationOptions notifications() const;
   // nullopt if no backup is kept.
   std::optional<std::uint64_t> backup_failures() const;
 
  private:
   std::vector<Follower> followers_;
   JwtOptions jwt_options_;
-  // Guards the two pointers against readers.
+  // Guards the rest against readers.
   mutable std::mutex mutex_;
+  NotificationOptions notifications_;
   std::shared_ptr<JwtVerifier> jwt_;
   std::unique_ptr<BackupKeeper> keeper_;
 };

@@ -97,15 +97,17 @@ NodeSettings::Resolved NodeSettings::resolve(ClusterSettings::Values values,
   });
   Resolved resolved;
   for (auto& [name, value] : values) {
-    if (!accepts_secret(name) || !SecretFiles::is_name(value)) continue;
+    const bool is_url = is_secret_url(name);
+    if ((!accepts_secret(name) && !is_url) || !SecretFiles::is_name(value)) continue;
     if (const auto found = secrets_.find(value)) {
-      value = found->path;
+      value = is_url ? found->text : found->path;
       continue;
     }
     resolved.lacking_secrets.push_back(value);
-    resolved.problems.push_back(
-        {.name = name,
-         .detail = "It lacks the file of " + name + ". If no other node has it, set that again."});
+    resolved.problems.push_back({.name = name,
+                                 .detail = "It lacks the " + std::string(is_url ? "URL" : "file") +
+                                           " of " + name +
+                                           ". If no other node has it, set that again."});
   }
   LayeredConfig layered = with_cluster_values(node, values);
   resolved.config = std::move(layered.config);
@@ -113,6 +115,8 @@ NodeSettings::Resolved NodeSettings::resolve(ClusterSettings::Values values,
   for (const SettingMistake& problem : resolved.problems) {
     if (problem.name.starts_with("backup-")) resolved.config.backup.to.clear();
     if (problem.name.starts_with("jwt-")) resolved.config.jwt.keys.clear();
+    if (problem.name == "notify-url") resolved.config.notifications.notify_url.clear();
+    if (problem.name == "ping-url") resolved.config.notifications.ping_url.clear();
   }
   return resolved;
 }
@@ -142,7 +146,8 @@ Result<void> NodeSettings::try_change(const SettingTrial& trial,
                                       const std::string& cluster_id,
                                       const std::stop_token& stop) const {
   // A file is checked even where a node has its own, because the next node may not.
-  if (const auto file = secrets_.find(SecretFiles::name_of(trial.secret))) {
+  if (const auto file = secrets_.find(SecretFiles::name_of(trial.secret));
+      file && accepts_secret(trial.name)) {
     if (trial.name == "jwt-keys") {
       if (auto usable = KeySource::check(file->path); !usable) return usable;
     } else if (const auto key = BackupKey::read(file->path); !key) {

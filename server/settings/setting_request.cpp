@@ -4,6 +4,7 @@
 
 #include "config/setting_scopes.hpp"
 #include "config/setting_values.hpp"
+#include "server/http/outgoing_url.hpp"
 
 namespace quorate {
 namespace {
@@ -49,6 +50,16 @@ Result<void> check_setting_value(const Setting& setting, const std::string& valu
   return {};
 }
 
+Result<SettingRequest> checked_secret_url(SettingRequest request, const SecretFiles& secrets) {
+  if (request.content) return bad_setting("/content is only for a value that names a file.");
+  const std::optional<SecretFiles::Found> known = secrets.find(request.value.value_or(""));
+  const std::string url = known ? known->text : request.value.value_or("");
+  if (auto parsed = parse_target(url); !parsed) return fail(parsed);
+  request.value = SecretFiles::name_of(url);
+  request.content = url;
+  return request;
+}
+
 }  // namespace
 
 Result<SettingRequest> checked_setting_request(SettingRequest request, const SecretFiles& secrets) {
@@ -57,6 +68,7 @@ Result<SettingRequest> checked_setting_request(SettingRequest request, const Sec
     return bad_setting(name + " is a setting of each node. Give it as --" + name +
                        ", or in the node's configuration file.");
   if (!request.value) return request;
+  if (is_secret_url(name)) return checked_secret_url(std::move(request), secrets);
   if (auto valid = check_setting_value(*request.setting, *request.value); !valid)
     return fail(valid);
   const bool is_url =

@@ -21,7 +21,8 @@ std::map<std::string, OwnSetting> shown_own_settings(const LoadedConfig& own) {
     std::string text;
     // A list in the environment is split at commas, even those in a password.
     for (const std::string& value : name == "db" ? own.config.databases : given.values)
-      text.append(text.empty() ? "" : "\n").append(without_password(value));
+      text.append(text.empty() ? "" : "\n")
+          .append(is_secret_url(name) ? SecretFiles::name_of(value) : without_password(value));
     shown[name] = {.value = std::move(text), .source = given.place};
   }
   return shown;
@@ -100,6 +101,7 @@ void SettingsFollower::apply(const ClusterSettings::Values& now, bool has_change
   cluster_id_ = running_.cluster().known_cluster_id();
   NodeSettings::Resolved resolved = node_.resolve(now, cluster_id_);
   if (has_changed) applied_.apply_limits(resolved.config);
+  applied_.apply_notifications(resolved.config.notifications);
   if (const auto done = applied_.apply_jwt(resolved.config.jwt); !done)
     resolved.problems.push_back({.name = "jwt-keys", .detail = done.error().message});
   if (const auto done = applied_.apply_backup(resolved.config.backup, running_); !done)

@@ -10,6 +10,7 @@
 #include "server/api/handler_tools.hpp"
 #include "server/api/mount_list.hpp"
 #include "server/backup/format/backup_catalog.hpp"
+#include "server/settings/volume_options.hpp"
 #include "server/volumes/volume_handlers.hpp"
 #include "server/volumes/volume_verdict.hpp"
 
@@ -49,7 +50,7 @@ JsonTree exits_json(const volume::VolumeStatus& status) {
   return exits;
 }
 
-JsonTree volume_json(const volume::VolumeStatus& status) {
+JsonTree volume_json(const volume::VolumeStatus& status, const Cluster& cluster) {
   JsonTree json{{"name", status.name}, {"id", database_id_text(status.id)}};
   json["health"] = to_json(volume::judge_volume(status));
   if (!status.state) {
@@ -69,6 +70,8 @@ JsonTree volume_json(const volume::VolumeStatus& status) {
     json["standbys"].push_back(volume_host_json(host));
   json["warnings"] = volume::volume_warnings(status);
   json["exits"] = exits_json(status);
+  if (JsonTree options = known_volume_options(cluster, status.name); !options.is_null())
+    json["options"] = std::move(options);
   return json;
 }
 
@@ -82,7 +85,7 @@ HandlerResult get_volume(const ServedDatabase& served, const HttpRequest& reques
   const volume::VolumeStatus status =
       co_await volume::read_volume_status(served, *reports, options);
   if (!status.state) co_return fail(status.state);
-  co_return HttpResponse{.body = to_text(volume_json(status))};
+  co_return HttpResponse{.body = to_text(volume_json(status, served.process.cluster))};
 }
 
 HandlerResult get_volumes(const ClusterServices& services, const HttpRequest& request) {
@@ -95,7 +98,7 @@ HandlerResult get_volumes(const ClusterServices& services, const HttpRequest& re
   JsonTree body{{"volumes", JsonTree::array()},
                 {"next", page->has_more ? JsonTree(page->volumes.back().name) : JsonTree()}};
   for (const volume::VolumeStatus& status : page->volumes)
-    body["volumes"].push_back(volume_json(status));
+    body["volumes"].push_back(volume_json(status, services.process.cluster));
   co_return HttpResponse{.body = to_text(body)};
 }
 

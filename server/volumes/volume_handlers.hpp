@@ -13,6 +13,7 @@ HandlerResult get_volume_directory(const ServedDatabase& served, const HttpReque
 HandlerResult get_volume_file(const ServedDatabase& served, const HttpRequest& request);
 HandlerResult get_volumes(const ClusterServices& services, const HttpRequest& request);
 HandlerResult get_volume_files(const ClusterServices& services, const HttpRequest& request);
+HandlerResult put_volume_options(const ClusterServices& services, const HttpRequest& request);
 HandlerResult post_volume_move(const ClusterServices& services, const HttpRequest& request);
 HandlerResult post_volume_restore(const ClusterServices& services, const HttpRequest& request);
 

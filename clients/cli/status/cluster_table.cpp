@@ -9,12 +9,14 @@
 
 #include "base/process/escaped_output.hpp"
 #include "base/util/waiting.hpp"
+#include "clients/cli/status/event_lines.hpp"
 #include "clients/cli/status/mount_table.hpp"
 #include "clients/cli/status/volume_table.hpp"
 #include "clients/cli/terminal/terminal.hpp"
 #include "clients/cli/terminal/text_table.hpp"
 #include "clients/cpp/client_command.hpp"
 #include "clients/cpp/duration_option.hpp"
+#include "protocol/reports/status_verdict.hpp"
 
 namespace quorate {
 namespace {
@@ -96,13 +98,6 @@ std::string backup_lines(const JsonTree& cluster) {
          std::to_string(check.value("index", std::uint64_t{0})) + "\n";
 }
 
-bool has_sound_backup(const JsonTree& cluster) {
-  const JsonTree backup = cluster.value("backup", JsonTree::object());
-  const std::string state = backup.value("state", "");
-  return state != "failing" && state != "late" &&
-         backup.value("restore_check", JsonTree::object()).value("state", "") != "failed";
-}
-
 JsonTree verdict_of(const JsonTree& cluster, const char* check) {
   return cluster.value("health", JsonTree::object()).value(check, JsonTree::object());
 }
@@ -140,19 +135,6 @@ std::string safe_to_stop_cell(const JsonTree& node) {
   return node["safe_to_stop"].value("ok", false) ? "yes" : "no";
 }
 
-bool serves_with_all_nodes(const JsonTree& cluster) {
-  return cluster["leader"].is_string() && verdict_of(cluster, "can_read").value("ok", false) &&
-         verdict_of(cluster, "can_commit").value("ok", false) &&
-         std::ranges::all_of(cluster["nodes"], [](const JsonTree& node) {
-           return node.value("state", "") == "running";
-         });
-}
-
-bool has_all_links(const JsonTree& cluster) {
-  return std::ranges::none_of(cluster["nodes"],
-                              [](const JsonTree& node) { return node.contains("missing_links"); });
-}
-
 // A status has the health of the node that sends it, and the user has asked about the given ones.
 Result<JsonTree> ask_given_node_first(ApiClient& server) {
   if (const auto nodes = server.nodes();
@@ -182,50 +164,52 @@ Result<JsonTree> wait_for_all_nodes(Flags& flags) {
   return cluster;
 }
 
-// Shows the mounts and the volumes. Returns false if a volume that counts is down.
-bool show_clients(Flags& flags) {
+// Adds `volumes` and `events`, if the server shows them to this user. Returns why the volumes
+// cannot be listed.
+Result<void> add_volumes_and_events(ApiClient& server, JsonTree& status) {
+  Result<JsonTree> volumes = list_volumes(server);
+  if (volumes) status["volumes"] = std::move(*volumes);
+  if (const Result<JsonTree> events = server.send("GET", "/v1/events"))
+    status["events"] = json_field(*events, "events");
+  if (volumes || volumes.error().code == ErrorCode::not_supported ||
+      volumes.error().code == ErrorCode::not_permitted)
+    return {};
+  return fail(volumes.error().code, "Cannot list the volumes. " + volumes.error().message);
+}
+
+// Returns whether it passes.
+bool show_one_status(Flags& flags, JsonTree status) {
+  const bool is_whole = serves_with_all_nodes(status) && !lacks_given_node(flags.server);
   const bool judges = flags.wait_s == 0;
-  if (flags.is_json && !judges) return true;
-  if (!flags.is_json) std::cout << draw_mounts(flags.server, terminal_width()) << std::flush;
-  const Result<JsonTree> volumes = list_volumes(flags.server);
-  if (!volumes) {
-    // The server has no volumes, or does not show them to this user.
-    const ErrorCode code = volumes.error().code;
-    if (!judges || code == ErrorCode::not_supported || code == ErrorCode::not_permitted)
-      return true;
-    report_failure("Cannot list the volumes. " + volumes.error().message);
-    return false;
+  if (!flags.is_json) std::cout << draw_cluster(status, terminal_width()) << std::flush;
+  // Only a leader knows the rest.
+  const bool has_leader = passes_check(status, "can_commit");
+  if (has_leader && !flags.is_json)
+    std::cout << draw_mounts(flags.server, terminal_width()) << std::flush;
+  const Result<void> listed =
+      has_leader ? add_volumes_and_events(flags.server, status) : Result<void>();
+  if (!listed && judges) report_failure(listed.error().message);
+  const JsonTree& volumes = json_field(status, "volumes");
+  const bool do_volumes_pass = !judges || (listed && are_volumes_serving(volumes));
+  if (flags.is_json) {
+    std::cout << status.dump(2) << std::endl;
+    if (!do_volumes_pass) std::cerr << volume_remarks(volumes);
+  } else {
+    std::cout << (volumes.empty() ? "" : volume_table(volumes))
+              << event_lines(json_field(status, "events")) << std::flush;
   }
-  const bool passes = !judges || are_volumes_serving(*volumes);
-  if (flags.is_json && !passes) std::cerr << volume_remarks(*volumes);
-  if (!flags.is_json && !volumes->empty()) std::cout << volume_table(*volumes) << std::flush;
-  return passes;
+  return is_whole && do_volumes_pass && (!judges || has_sound_setup(status));
 }
 
 int show_status(Flags& flags) {
   flags.server.options.time = kStatusTime;
   do {
     const Result<JsonTree> cluster = wait_for_all_nodes(flags);
-    const bool is_whole =
-        cluster && serves_with_all_nodes(*cluster) && !lacks_given_node(flags.server);
     if (flags.watches) write_unescaped(std::cout, "\033[H\033[J");
     if (!cluster && !flags.watches) return report_failure(cluster.error().message);
-    if (!cluster)
-      std::cout << on_one_line(cluster.error().message) << std::endl;
-    else if (flags.is_json)
-      std::cout << cluster->dump(2) << std::endl;
-    else
-      std::cout << draw_cluster(*cluster, terminal_width()) << std::flush;
-    // Only a leader knows them.
-    const bool do_volumes_pass =
-        cluster && verdict_of(*cluster, "can_commit").value("ok", false) && show_clients(flags);
-    if (!flags.watches) {
-      const bool is_healthy =
-          is_whole && do_volumes_pass &&
-          (flags.wait_s != 0 || (has_sound_backup(*cluster) && has_all_links(*cluster) &&
-                                 setting_remarks(*cluster, "problems").empty()));
-      return is_healthy ? EXIT_SUCCESS : EXIT_FAILURE;
-    }
+    if (!cluster) std::cout << on_one_line(cluster.error().message) << std::endl;
+    const bool passes = cluster && show_one_status(flags, *cluster);
+    if (!flags.watches) return passes ? EXIT_SUCCESS : EXIT_FAILURE;
     std::this_thread::sleep_for(kInterval);
   } while (true);
 }
@@ -280,7 +264,8 @@ void add_status_command(CLI::App& app, std::function<int()>& chosen) {
       ->transform(duration_in(DurationUnit::seconds))
       ->check(CLI::Validator(CLI::PositiveNumber).description(""))
       ->excludes(watch);
-  command.add_flag("--json", flags->is_json, "Print what GET /v1/cluster returns.");
+  command.add_flag("--json", flags->is_json,
+                   "Print what GET /v1/cluster returns, with the volumes and the events.");
 }
 
 }  // namespace quorate

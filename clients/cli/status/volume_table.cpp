@@ -64,6 +64,29 @@ std::string application_text(const JsonTree& owner) {
   return on_one_line(owner.value("application", JsonTree::object()).value("state", ""));
 }
 
+std::string project_table(const JsonTree& volumes) {
+  TextTable table{.columns = {"project", "directory", "state", "services"}};
+  for (const JsonTree& volume : volumes) {
+    const JsonTree& owner = json_field(volume, "owner");
+    if (json_field(owner, "is_silent") != false) continue;
+    for (const JsonTree& project : json_field(owner, "projects")) {
+      const std::string state = json_text(project, "state");
+      const std::string path = json_text(project, "path");
+      std::string services;
+      for (const JsonTree& each : json_field(project, "services")) {
+        services += (services.empty() ? "" : ", ") + json_text(each, "name");
+        if (json_text(each, "state") != state) services += " (" + json_text(each, "state") + ")";
+      }
+      table.rows.push_back(
+          {{.text = on_one_line(json_text(project, "name"))},
+           {.text = on_one_line(json_text(owner, "directory") + (path == "." ? "" : "/" + path))},
+           {.text = on_one_line(state)},
+           {.text = on_one_line(services)}});
+    }
+  }
+  return table.rows.empty() ? "" : draw(table, terminal_width());
+}
+
 }  // namespace
 
 Result<JsonTree> list_volumes(ApiClient& server) {
@@ -99,7 +122,7 @@ std::string volume_table(const JsonTree& volumes) {
     table.rows.push_back(volume_cells(each));
     table.rows.back().push_back({.text = application_text(each.value("owner", JsonTree()))});
   }
-  return draw(table, terminal_width()) + volume_remarks(volumes);
+  return draw(table, terminal_width()) + project_table(volumes) + volume_remarks(volumes);
 }
 
 }  // namespace quorate

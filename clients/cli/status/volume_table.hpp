@@ -15,7 +15,7 @@ bool are_volumes_serving(const JsonTree& volumes);
 // Returns a line for each volume that is down, and for each warning.
 std::string volume_remarks(const JsonTree& volumes);
 
-// Ends with those lines.
+// The Compose projects follow, and then those lines.
 std::string volume_table(const JsonTree& volumes);
 
 }  // namespace quorate

@@ -7,12 +7,11 @@
 #include <memory>
 #include <utility>
 
+#include "base/files/file.hpp"
 #include "base/process/logging.hpp"
 #include "clients/cpp/database_choice.hpp"
-#include "clients/cpp/duration_option.hpp"
-#include "clients/volume/cli/compose_flags.hpp"
 #include "clients/volume/cli/container_command.hpp"
-#include "clients/volume/cli/supervision_options.hpp"
+#include "clients/volume/cli/run_flags.hpp"
 #include "clients/volume/cli/unfenced_command.hpp"
 #include "clients/volume/compose/compose_workload.hpp"
 #include "clients/volume/compose/project_import.hpp"
@@ -21,22 +20,13 @@
 #include "clients/volume/host/host_process.hpp"
 #include "clients/volume/host/host_restart.hpp"
 #include "clients/volume/service/host_service.hpp"
+#include "clients/volume/service/shared_options.hpp"
 #include "protocol/databases/database_names.hpp"
 
 namespace quorate {
 namespace {
 
-struct RunFlags : ServerFlags {
-  volume::HostOptions host;
-  std::string directory;
-  std::string cache;
-  std::string sync = "commit";
-  std::vector<std::string> ports;
-  std::uint32_t lease_ms = fuse::kDefaultLease.count();
-  bool is_service = false;
-  bool is_compose = false;
-  volume::ComposeOptions compose;
-};
+constexpr std::array kOptionsOfMachine{"name", "--service", "--cache", "--url", "--ca", "--login"};
 
 void warn_of_trust_in_loopback(const volume::RelayOptions& relay) {
   if (relay.has_proxy_protocol) return;
@@ -119,12 +109,10 @@ Result<void> prepare_workload(RunFlags& flags) {
     return volume::gather_projects(prepared, flags.compose, claim);
   };
   flags.compose.is_for_service = flags.is_service;
+  host.workload_essentials = {"--compose"};
+  if (flags.compose.discards_anonymous_volumes)
+    host.workload_essentials.emplace_back("--discard-anonymous-volumes");
   return volume::check_compose_host(host, !is_under_systemd && !volume::is_restarted_host());
-}
-
-std::map<std::string, volume::SyncMode> sync_modes() {
-  using enum volume::SyncMode;
-  return {{"commit", commit}, {"fsync", fsync}, {"response", response}};
 }
 
 int run_as_host(RunFlags& flags) {
@@ -157,67 +145,43 @@ int run_as_host(RunFlags& flags) {
   return installed ? EXIT_SUCCESS : report_failure(installed.error().message);
 }
 
-void add_sync_options(CLI::App& command, RunFlags& flags) {
-  command
-      .add_option(
-          "--sync", flags.sync,
-          "What waits for the cluster. commit: SQLite's commits, fsync, closing a written file, "
-          "and changes of names. fsync: only SQLite's commits and fsync. response: only the "
-          "responses that pass through --port.")
-      ->type_name("commit|fsync|response")
-      ->default_str(flags.sync)
-      ->check(CLI::IsMember(sync_modes()).description(""));
-  CLI::Option* const port =
-      command
-          .add_option(
-              "--port", flags.ports,
-              "While this host is the owner, relay the port PUBLIC to the application's port "
-              "PRIVATE on loopback, and hold each response until all earlier changes are "
-              "committed. HOST is the IP address to listen on, or [::] for all. May be repeated.")
-          ->type_name("HOST:PUBLIC:PRIVATE")
-          ->allow_extra_args(false);
-  command
-      .add_flag("--proxy-protocol", flags.host.relay.has_proxy_protocol,
-                "With --port: tell the application each client's address, by version 1 of the "
-                "PROXY protocol.")
-      ->needs(port);
-  command
-      .add_option("--local", flags.host.local_patterns,
-                  "Do not replicate the files at or below a matching path, such as logs. They last "
-                  "while this host is the owner. May be repeated.")
-      ->type_name("PATTERN")
-      ->allow_extra_args(false);
+// Gives the flags what `--service` has stored on another machine.
+Result<void> take_stored_options(const CLI::App& given, RunFlags& flags) {
+  for (const CLI::Option* const option : given.get_options()) {
+    const std::string name = option->get_name();
+    if (option->count() != 0 && std::ranges::count(kOptionsOfMachine, name) == 0)
+      return fail(
+          ErrorCode::malformed_request,
+          name +
+              " requires DIR. Without DIR, a host gets the options that the cluster has stored.");
+  }
+  if (!flags.is_service)
+    return fail(ErrorCode::malformed_request, "DIR is required, except with --service.");
+  const std::string name = flags.host.name;
+  const Result<volume::StoredOptions> stored = volume::fetch_stored_options(flags.server, name);
+  if (!stored) return fail(stored);
+  const std::string directory = stored->working_directory.empty() ? "/" : stored->working_directory;
+  if (::chdir(directory.c_str()) != 0)
+    return file_error("enter the command's working directory", directory);
+  CLI::App parser;
+  add_run_flags(parser, flags);
+  try {
+    parser.parse(std::vector(stored->arguments.rbegin(), stored->arguments.rend()));
+  } catch (const CLI::ParseError& error) {
+    return fail(ErrorCode::malformed_request,
+                "This release cannot use the stored options. " + std::string(error.what()));
+  }
+  if (flags.host.name == name && !flags.directory.empty()) return {};
+  return fail(ErrorCode::malformed_request,
+              "The stored options do not name this volume and a directory.");
 }
 
-void add_compose_options(CLI::App& command, CLI::Option& program, RunFlags& flags) {
-  CLI::Option* const compose =
-      command
-          .add_flag("--compose", flags.is_compose,
-                    "Run the Docker Compose project in DIR, in place of a command. Its named "
-                    "volumes are replicated too. Requires root.")
-          ->excludes(&program);
-  volume::add_compose_flags(command, *compose, flags.compose);
-}
-
-void add_address_options(CLI::App& command, volume::HostOptions& host) {
-  const auto address_problem = [](const std::string& text) {
-    return volume::IpAddress::parse(text) ? "" : "must be an IP address without a prefix length";
-  };
-  command
-      .add_option_function<std::string>(
-          "--floating-ip",
-          [&host](const std::string& text) {
-            host.floating_address = volume::IpAddress::parse(text);
-          },
-          "While this host is the owner, it has this further address. It must be a free one in "
-          "the local network of all hosts. Requires root.")
-      ->type_name("ADDRESS")
-      ->check(address_problem);
-  command
-      .add_option("--on-takeover", host.takeover_program,
-                  "Whenever this host becomes the owner, run this program until it succeeds, as "
-                  "for moving a cloud's address. Its argument is the volume's name.")
-      ->type_name("PROGRAM");
+int run_with_flags(const CLI::App& given, RunFlags& flags) {
+  if (given.count("directory") == 0) {
+    if (auto taken = take_stored_options(given, flags); !taken)
+      return report_failure(taken.error().message);
+  }
+  return run_as_host(flags);
 }
 
 }  // namespace
@@ -226,46 +190,11 @@ void add_run_command(CLI::App& app, std::function<int()>& chosen) {
   const auto flags = std::make_shared<RunFlags>();
   CLI::App& command = add_client_command(
       app, "run", "Run an application on a replicated directory, or stand by to take it over",
-      chosen, [flags] { return run_as_host(*flags); }, flags);
+      chosen, [flags, &app] { return run_with_flags(*app.get_subcommand("run"), *flags); }, flags);
   // It has the password already.
   if (volume::is_restarted_host())
     command.get_option("--login")->transform([](const std::string&) { return std::string(); });
-  command.add_option("name", flags->host.name, "The volume. It is created if needed.")
-      ->type_name("NAME")
-      ->required()
-      ->check(database_name_problem);
-  command.add_option("directory", flags->directory, "An empty directory. It is created if needed.")
-      ->type_name("DIR")
-      ->required();
-  CLI::Option* const program =
-      command
-          .add_option("command", flags->host.command,
-                      "After --: a program to run while this host owns the volume. If it ends by "
-                      "itself, quorate exits with its code, unless it is to restart it.")
-          ->type_name("COMMAND");
-  command.add_flag("--import", flags->host.imports,
-                   "Copy the files of DIR into a new volume, verify them, and set the originals "
-                   "aside. If DIR is empty, wait until the volume exists.");
-  add_compose_options(command, *program, *flags);
-  command.add_flag("--service", flags->is_service,
-                   "Run this host as a systemd service, now and at every boot, with --restart and "
-                   "a token for this volume alone. Requires root and the Debian package.");
-  volume::add_supervision_options(command, *program, flags->host.supervision);
-  add_sync_options(command, *flags);
-  add_address_options(command, flags->host);
-  command
-      .add_option("--lease-ms", flags->lease_ms,
-                  "A standby takes over after this much silence. An owner that cannot reach the "
-                  "leader freezes its command a little earlier.")
-      ->type_name("MS")
-      ->transform(duration_in(DurationUnit::milliseconds))
-      ->default_str(std::to_string(flags->lease_ms))
-      ->check(CLI::Range(fuse::kShortestLeaseMs, kLongestLeaseMs));
-  command
-      .add_option(
-          "--cache", flags->cache,
-          "Where to keep this host's copy of the volume. By default, below ~/.cache/quorate.")
-      ->type_name("DIR");
+  add_run_flags(command, *flags);
 }
 
 }  // namespace quorate

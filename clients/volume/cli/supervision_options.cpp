@@ -47,7 +47,7 @@ void add_supervision_options(CLI::App& command, CLI::Option& program,
   command.add_flag(
       "--restart", supervision.restarts,
       "Start the command again when it ends, after a pause that grows to a minute. After "
-      "three failures in a row, a standby tries.");
+      "three failures in a row, a standby that has not had them tries.");
   const auto set_health_url = [&supervision](const std::string& url) {
     supervision.health_url = url;
     supervision.restarts = true;

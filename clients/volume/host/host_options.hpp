@@ -21,6 +21,8 @@ struct HostOptions {
   bool imports = false;
   // See ImportOptions.
   std::function<Result<void>(const HostOptions& host, const ClaimImport& claim)> gather = {};
+  // The workload's share of StoredOptions::essentials.
+  std::vector<std::string> workload_essentials = {};
   SyncMode sync = SyncMode::commit;
   RelayOptions relay = {};
   std::vector<std::string> local_patterns = {};

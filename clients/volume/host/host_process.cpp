@@ -12,6 +12,7 @@
 #include "clients/volume/host/host_preparation.hpp"
 #include "clients/volume/host/host_restart.hpp"
 #include "clients/volume/host/local_application.hpp"
+#include "clients/volume/host/options_watch.hpp"
 #include "clients/volume/host/owner_watch.hpp"
 #include "clients/volume/host/ownership.hpp"
 #include "clients/volume/host/standby.hpp"
@@ -139,7 +140,9 @@ class HostProcess {
     return {};
   }
 
-  std::string problem() const { return join_problems({probe_->problem(), application_.problem()}); }
+  std::string problem() const {
+    return join_problems({probe_->problem(), application_.problem(), options_watch_->problem()});
+  }
 
   // If no standby is better, any may try, so that the status shows why it fails.
   bool holds_back() const {
@@ -175,6 +178,7 @@ class HostProcess {
                                     .check_host = [this] { return tend_standby(); },
                                     .holds_back = [this] { return holds_back(); }});
     probe_.emplace(cache_.path);
+    options_watch_.emplace(options_, cluster_, link_->address());
     watch_.emplace(
         lease_, application_.rounds(),
         OwnerWatch::Link{.steps = link_->stuck_steps(), .stays_until = state_.stays_stuck_until},
@@ -234,6 +238,7 @@ class HostProcess {
   std::optional<Ownership> ownership_;
   std::optional<OwnerWatch> watch_;
   std::optional<CacheProbe> probe_;
+  std::optional<OptionsWatch> options_watch_;
   SteadyTime mended_check_due_;
   SteadyTime unsound_at_ = fuse::Clock::now();
   // The latest that the follower has accepted.

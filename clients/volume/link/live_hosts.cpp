@@ -20,7 +20,8 @@ std::optional<LiveHost> live_host_in(const JsonTree& host) {
                   .has_projects = !json_field(host, "projects").empty()};
 }
 
-// Returns an empty object if the attempt fails.
+}  // namespace
+
 JsonTree try_to_describe(const ClusterClient& cluster, const VolumeAddress& volume) {
   const Result<std::string> response =
       cluster.try_for_body({.method = "GET",
@@ -29,8 +30,6 @@ JsonTree try_to_describe(const ClusterClient& cluster, const VolumeAddress& volu
   JsonTree described = JsonTree::parse(response.value_or(""), nullptr, false);
   return described.is_object() ? described : JsonTree::object();
 }
-
-}  // namespace
 
 LiveHosts live_hosts_in(const JsonTree& volume) {
   const JsonTree& owner = json_field(volume, "owner");

@@ -33,6 +33,8 @@ struct LiveHosts {
   std::string owner_id = {};
 };
 
+// Makes one short attempt at that request, and returns an empty object if it fails.
+JsonTree try_to_describe(const ClusterClient& cluster, const VolumeAddress& volume);
 LiveHosts live_hosts_in(const JsonTree& volume);
 
 // There are none unless this mount owns the volume. Makes one short attempt, and returns nullopt if

@@ -5,16 +5,19 @@
 #include <algorithm>
 #include <iostream>
 
+#include "clients/cpp/database_list.hpp"
 #include "clients/volume/address/floating_address.hpp"
 #include "clients/volume/compose/accepted_outside.hpp"
 #include "clients/volume/copy/directory_import.hpp"
 #include "clients/volume/copy/originals.hpp"
 #include "clients/volume/host/directory_guard.hpp"
 #include "clients/volume/host/host_preparation.hpp"
+#include "clients/volume/host/options_watch.hpp"
 #include "clients/volume/host/path_checks.hpp"
 #include "clients/volume/host/volume_opening.hpp"
 #include "clients/volume/service/host_login.hpp"
 #include "clients/volume/service/host_unit.hpp"
+#include "clients/volume/service/shared_options.hpp"
 
 namespace quorate::volume {
 namespace {
@@ -63,6 +66,19 @@ UnitSettings unit_settings_of(const HostOptions& options,
   return settings;
 }
 
+StoredOptions stored_options_of(const HostOptions& options, const UnitSettings& settings) {
+  // See unit_settings_of(). The volume exists when another machine uses them.
+  StoredOptions stored{.arguments = {settings.arguments.begin() + 3, settings.arguments.end()},
+                       .essentials = essentials_of(options),
+                       .working_directory = settings.working_directory};
+  if (options.imports) stored.arguments.erase(std::ranges::find(stored.arguments, "--import"));
+  return stored;
+}
+
+void print_advice(const std::string& advice) {
+  if (!advice.empty()) std::cout << advice << "\n";
+}
+
 }  // namespace
 
 Result<void> install_host_service(ApiClient& server, HostOptions options,
@@ -84,6 +100,7 @@ Result<void> install_host_service(ApiClient& server, HostOptions options,
   settings.precedes_docker = compose != nullptr;
   if (unit.runs_with(settings)) {
     std::cout << "The service " << unit.name() << " runs with these options already.\n";
+    print_advice(share_options(server, options.name, stored_options_of(options, settings)));
     return {};
   }
   if (auto free = check_cluster_and_address(server, options); !free) return free;
@@ -98,6 +115,11 @@ Result<void> install_host_service(ApiClient& server, HostOptions options,
   const Result<HostLogin> login = create_host_login(server, options.name);
   if (!login) return fail(login);
   if (!installed) guard_directory(options.directory);
+  // Without a token, the database may not exist yet. The restart gives the volume to another host.
+  if (login->token_id.empty())
+    std::ignore = server.send("PUT", path_of_database(options.name), JsonTree::object());
+  const std::string advice =
+      share_options(server, options.name, stored_options_of(options, settings));
   const Result<std::string> report = unit.install(settings, login->options);
   if (!report) return fail(report);
   if (!login->token_id.empty()) {
@@ -108,6 +130,7 @@ Result<void> install_host_service(ApiClient& server, HostOptions options,
             << "\n";
   if (!options.working_directory.empty())
     std::cout << "Your shell is in the directory beneath the volume. Enter it again with cd.\n";
+  print_advice(advice);
   return {};
 }
 

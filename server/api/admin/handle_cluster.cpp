@@ -6,17 +6,15 @@
 #include "config/setting_values.hpp"
 #include "server/api/admin/admin_handlers.hpp"
 #include "server/api/admin/cluster_json.hpp"
+#include "server/api/admin/cluster_report.hpp"
 #include "server/api/admin/node_admission.hpp"
 #include "server/api/cluster_services.hpp"
 #include "server/api/handler_tools.hpp"
 #include "server/cluster/cluster_member.hpp"
-#include "server/health/backup_verdict.hpp"
 #include "server/http/await_result.hpp"
 #include "server/http/request_target.hpp"
 #include "server/json/json_reader.hpp"
 #include "server/json/request_fields.hpp"
-#include "server/settings/settings_json.hpp"
-#include "server/settings/settings_service.hpp"
 
 namespace quorate {
 
@@ -52,13 +50,7 @@ HttpResponse changed(std::uint64_t index, const JsonTree& body) {
 HandlerResult get_cluster(const ClusterServices& services, const HttpRequest& request) {
   const Result<void> parameters = check_query_parameters(request, {});
   if (!parameters) co_return fail(parameters);
-  const JudgedProcess judged = services.judged();
-  Health health = co_await judge_health(judged, request.context);
-  const SettingsStatus settings = services.settings.status(health.cluster);
-  co_await judge_backup_settings(judged, settings, health);
-  if (request.is_of_tenant) health = health_for_tenant(std::move(health));
-  JsonTree json = to_json(health);
-  json["settings"] = to_json(request.is_of_tenant ? SettingsStatus{} : settings);
+  const JsonTree json = co_await report_on_cluster(services, request.context, request.is_of_tenant);
   co_return HttpResponse{.body = to_text(json)};
 }
 

@@ -14,6 +14,7 @@
 #include "server/backup/format/backup_catalog.hpp"
 #include "server/http/problem.hpp"
 #include "server/json/request_fields.hpp"
+#include "server/settings/volume_options.hpp"
 
 namespace quorate {
 namespace {
@@ -180,6 +181,13 @@ HandlerResult delete_database(const ClusterServices& services, const HttpRequest
   if (!dropped) co_return fail(dropped);
   services.databases.note_deleted(info->id);
   co_await remove_grants_of_deleted(services, request, info->id);
+  if (!known_volume_options(services.process.cluster, *name).is_null()) {
+    SettingsChange removal{{key_of_volume_options(*name), std::nullopt}};
+    // If they stay, the first host of a new volume with that name replaces them.
+    std::ignore =
+        co_await await_call(services.process.cluster, &Cluster::change_settings, std::move(removal),
+                            default_options(services.limits.core, request));
+  }
   co_return HttpResponse{.status = 204};
 }
 

@@ -13,6 +13,7 @@
 #include "server/joining/invitations.hpp"
 #include "server/json/json_reader.hpp"
 #include "server/json/request_fields.hpp"
+#include "server/settings/volume_options.hpp"
 #include "server/tls/certificate_renewer.hpp"
 
 namespace quorate {
@@ -121,7 +122,8 @@ boost::asio::awaitable<Result<JsonTree>> let_join(const ClusterServices& service
     joined = {{"node", admission->node},
               {"peers", peers_to_join(*status, admission->node)},
               {"certificate", *certificate},
-              {"ca_key", authority.private_key()}};
+              {"ca_key", authority.private_key()},
+              {"volumes", volumes_with_options(services.process.cluster)}};
     // The first node has had no token. After a restore, the accounts have its predecessor's key.
     const std::string own_key = own_node_key(services);
     const std::optional<NodeKey> recorded = find_node_key(accounts, own);

@@ -103,7 +103,7 @@ HandlerResult change_setting(const ClusterServices& services, Result<SettingRequ
   const SettingsOverview overview = co_await latest_settings(services);
   JsonTree json = to_json(*wanted->setting, overview);
   // The audit log must have this request's value, even if another has followed.
-  if (!accepts_secret(wanted->setting->name))
+  if (!accepts_secret(wanted->setting->name) && !is_secret_url(wanted->setting->name))
     json["value"] = wanted->value ? JsonTree(*wanted->value) : JsonTree();
   json["warnings"] = *warnings;
   co_return HttpResponse{.body = to_text(json)};

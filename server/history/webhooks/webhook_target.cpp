@@ -12,8 +12,6 @@
 namespace quorate {
 namespace {
 
-constexpr std::size_t kMaxUrlBytes = 2'000;
-
 std::optional<std::string> part_of(const WebhookTarget& url, CURLUPart part, unsigned flags = 0) {
   char* text = nullptr;
   if (curl_url_get(url.get(), part, &text, flags) != CURLUE_OK) return std::nullopt;
@@ -50,16 +48,9 @@ std::unexpected<Error> refuse_url(std::string why) {
 
 Result<WebhookTarget> allowed_target(const std::string& url,
                                      const std::vector<std::string>& allowed) {
-  if (url.size() > kMaxUrlBytes)
-    return refuse_url("The URL is longer than " + std::to_string(kMaxUrlBytes) + " bytes.");
-  if (!std::ranges::all_of(url, [](char c) { return c > ' ' && c <= '~' && c != '\\'; }))
-    return refuse_url("The URL must be ASCII without spaces or backslashes. Percent-encode them.");
-  const std::string lower = to_lower(url);
-  if (!lower.starts_with("http://") && !lower.starts_with("https://"))
-    return refuse_url("The URL must begin with http:// or https://.");
-  WebhookTarget target(curl_url());
-  if (const CURLUcode code = curl_url_set(target.get(), CURLUPART_URL, url.c_str(), 0))
-    return refuse_url("The URL is malformed: " + std::string(curl_url_strerror(code)) + ".");
+  Result<WebhookTarget> parsed = parse_target(url);
+  if (!parsed) return parsed;
+  const WebhookTarget& target = *parsed;
   if (part_of(target, CURLUPART_USER) || part_of(target, CURLUPART_PASSWORD))
     return refuse_url("The URL must have no user or password. Let the receiver check signatures.");
   const std::string host = part_of(target, CURLUPART_HOST).value_or("");
@@ -69,7 +60,7 @@ Result<WebhookTarget> allowed_target(const std::string& url,
   if (std::ranges::none_of(allowed, [&](const auto& each) { return is_host_in(each, host, port); }))
     return refuse_url("The host " + host + ":" + port +
                       " is not in this server's --webhook-hosts.");
-  return target;
+  return parsed;
 }
 
 Result<void> check_webhook_authorities(const std::string& file) {

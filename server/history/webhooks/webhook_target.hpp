@@ -2,20 +2,12 @@
 // form, so the host that was checked is the host that is called.
 #pragma once
 
-#include <curl/urlapi.h>
-
-#include <memory>
 #include <string>
 #include <vector>
 
-#include "base/util/error.hpp"
+#include "server/http/outgoing_url.hpp"
 
 namespace quorate {
-
-struct FreeUrl {
-  void operator()(CURLU* url) const { curl_url_cleanup(url); }
-};
-using WebhookTarget = std::unique_ptr<CURLU, FreeUrl>;
 
 // Each of `allowed` is HOST or *.DOMAIN, with or without :PORT. Error: malformed_request. Its
 // message never has the URL's path or query, which may be secret.
