@@ -10,7 +10,7 @@ set(SOURCES index.html console.css tables.css app.js api.js values.js ui.js over
             alter_table.js column_change.js consequences.js dependents.js foreign_keys.js export.js
             login_owner.js row_query.js row_picker.js selection.js saved_queries.js sizes.js sql_destructive.js sql_tokens.js
             sql_warning.js row_checks.js webhooks.js csv_format.js unsaved_work.js sql_texts.js
-            session.js point_picker.js)
+            session.js point_picker.js listing.js projects.js events.js)
 list(TRANSFORM SOURCES PREPEND ${CMAKE_CURRENT_SOURCE_DIR}/)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${SOURCES})
 

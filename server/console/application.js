@@ -1,10 +1,12 @@
-// The application on the chosen volume: its state, hosts, last exits, files and timeline.
+// The application on the chosen volume: its state, projects, hosts, last exits, files and timeline.
 import { useState } from "./preact_hooks.js";
 import { BackupTimeline } from "./backup_timeline.js";
 import { Time } from "./changes.js";
 import { database } from "./chosen_database.js";
 import { Done } from "./databases.js";
 import { timeText, useLeaderList } from "./leader_list.js";
+import { Listing } from "./listing.js";
+import { Projects } from "./projects.js";
 import { html, Loading, ProblemBox } from "./ui.js";
 import { VolumeFiles } from "./volume_files.js";
 import { MoveDialog } from "./volume_move.js";
@@ -16,15 +18,6 @@ import { addressOf, canMove, hostName, Remarks, sizeText, VolumeState } from "./
  * @import { Session } from "./schema.js"
  * @import { Host, Volume } from "./volume_state.js"
  */
-
-/** @param {{label: string, titles: string[], rows: unknown[][]}} properties */
-const Listing = ({ label, titles, rows }) => html`
-  <div class="scroll mounts" role="region" aria-label=${label} tabindex="0">
-    <table>
-      <thead><tr>${titles.map((title) => html`<th scope="col">${title}</th>`)}</tr></thead>
-      <tbody>${rows.map((cells) => html`<tr>${cells.map((cell) => html`<td>${cell}</td>`)}</tr>`)}</tbody>
-    </table>
-  </div>`;
 
 /** @type {(host: Host, isOwner: boolean) => unknown[]} */
 function cellsOf({ host, directory, lag_ms, is_silent, problem }, isOwner) {
@@ -46,6 +39,7 @@ function Status({ volume, isStale }) {
   return html`
     <dl class="card facts">${facts.map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
     <${Remarks} volume=${volume} />
+    <${Projects} volume=${volume} isStale=${isStale} />
     <h2>Hosts</h2>
     ${hosts.length > 0
       ? html`<${Listing} label="Hosts" titles=${["Host", "Role", "Directory", "Lag"]} rows=${hosts} />`

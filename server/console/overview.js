@@ -4,6 +4,7 @@ import { AddNode } from "./add_node.js";
 import { get, request, send } from "./api.js";
 import { BackupState } from "./backup_state.js";
 import { database } from "./chosen_database.js";
+import { Events } from "./events.js";
 import { Mounts } from "./mounts.js";
 import { SettingFindings } from "./settings.js";
 import { Volumes } from "./volumes.js";
@@ -205,6 +206,7 @@ export function Overview({ session }) {
       <p class="quiet">PostgreSQL replicates itself. Manage its servers, users and backups with its own tools.</p>`}
     ${!session.isAdmin && html`<p class="quiet">You can see the nodes. Only an admin can change them.</p>`}
     ${report && html`<${VerifyReport} report=${report} />`}
+    ${canChange && html`<${Events} />`}
     ${canChange && html`<${Mounts} />`}
     ${change && html`
       <${ChangeDialog} change=${change} cluster=${cluster} onReport=${setReport} onClose=${() => setChange(null)} />`}`;

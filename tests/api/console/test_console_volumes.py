@@ -64,3 +64,15 @@ def test_a_move_tells_its_outcome(server, open_in, taker, report, outcome):  # n
     wait_with_reports(page, f"document.body.innerText.includes('{outcome}')",
                       lambda: successor.report(host=taker, directory="/srv", **report))
     assert page.evaluate("document.querySelector('dialog') === null") == outcome.startswith("to ")
+
+
+def test_projects_and_events_are_listed(server, open_in):  # noqa: F811
+    owner = new_owner(server)
+    projects = [{"name": "shop", "path": "shop", "state": "exited", "failures": 3, "problem": "It has <b>crashed</b>.",
+                 "services": [{"name": "db", "state": "running"}, {"name": "web", "state": "exited"}]}]
+    page = open_in(owner.name, "application")
+    wait_with_reports(page, "document.querySelector('[aria-label=Projects]')", lambda: owner.report(projects=projects))
+    wait_in(page, "[aria-label=Projects] tr", "shop", "3 failures", "It has <b>crashed</b>.", "db running", "web exited")
+    page.press("Overview")
+    wait_with_reports(page, f"document.querySelector('[aria-label=Events]')?.innerText.includes('shop of volume {owner.name}')",
+                      lambda: owner.report(projects=projects))
