@@ -3,6 +3,7 @@
 #
 #   faults    kills, power cuts, damaged files and lost members; the C++ tests of clusters and of the SQLite engine
 #   mounts    real mounts and volumes
+#   docker    one Compose project on machines with a real Docker
 #   controls  every negative control of the three simulators, and seeds that follow from the commit's hash
 #   stored    what all earlier releases have stored
 #   surface   the cheap tests of the API, the commands and the manual that need no browser or further server
@@ -10,7 +11,8 @@
 source tools/test.sh
 
 # The groups of each part. tests/quick.toml chooses their Python tests.
-declare -rA QUICK_GROUPS=([faults]="cluster api contract" [mounts]="mount volume" [stored]=released [surface]="api tools")
+declare -rA QUICK_GROUPS=([faults]="cluster api contract" [mounts]="mount volume" [docker]=machines [stored]=released
+  [surface]="api tools")
 # Each simulator, with the number of its seeds that follow from the commit.
 declare -rA COMMIT_SEEDS=([sim/quorate-sim]=100 [mount/quorate-mount-sim]=15 [volume/quorate-volume-sim]=10)
 # The changed paths' group starts no further test after this time.
@@ -22,6 +24,7 @@ prepare_quick() {
   install_for_build "${TEST_PACKAGES[@]}" "${CHAOS_PACKAGES[@]}" "${SANITIZER_PACKAGES[@]}"
   install_for_group tools
   install_sqlite_ciphers
+  install_for_machines
   for group in unit contract sim cluster mount volume; do targets+=("tests/$group/all"); done
   build release "${targets[@]}"
 }
@@ -70,11 +73,11 @@ command_quick() {
     controls) simulate with_controls ;;
     seeds) simulate without_controls ;;
     changed) run_changed_group ;;
-    faults | mounts | stored | surface)
+    faults | mounts | docker | stored | surface)
       suite=$1
       read -ra groups <<<"${QUICK_GROUPS[$1]}"
       run_tests release "${groups[@]}"
       ;;
-    *) die "usage: ./dev quick prepare|faults|mounts|controls|seeds|stored|surface|changed" ;;
+    *) die "usage: ./dev quick prepare|faults|mounts|docker|controls|seeds|stored|surface|changed" ;;
   esac
 }

@@ -21,7 +21,7 @@ readonly APSW=3.55.0.0 BETTER_SQLITE3=13.2.0 NODE_FOR_BETTER_SQLITE3=22
 readonly DJANGO=5.2.20 CHROMA=1.5.9 GITEA=1.25.5 POCKETBASE=0.36.8
 readonly TRAC=(trac==1.6 jinja2==3.1.6 setuptools==80.9.0 legacy-cgi==2.6.3)  # it needs the modules pkg_resources and cgi
 readonly SQLCIPHER3=0.6.4 APSW_SQLITE3MC=3.54.0.0
-readonly NEWEST_COMPOSE=5.5.1
+readonly NEWEST_COMPOSE=5.5.1 NTFY=2.21.0
 readonly HATCHLING=1.27.0 ACTIONLINT=1.7.12
 readonly MATPLOTLIB=3.10.3  # Debian 12's own needs a Boost that conflicts with 1.83
 
@@ -286,10 +286,35 @@ get_newest_compose() {
     cp "$(find "$1/root" -name docker-compose -type f -size +1M -print -quit)" "$1" && rm -r "$1/root"
 }
 
+# What any test on machines needs.
+install_for_machines() {
+  ((EUID == 0)) || die "the group 'machines' needs root"
+  install_packages debootstrap iproute2 procps
+  install_tool oldest_compose trixie get_oldest_compose
+}
+
 install_docker_programs() {
   install_tool newer_docker trixie get_newer_docker
-  install_tool oldest_compose trixie get_oldest_compose
   if command -v micromamba >/dev/null; then install_tool newest_compose "$NEWEST_COMPOSE" get_newest_compose; fi
+}
+
+# With the libraries that this computer lacks.
+get_stack_programs() {
+  local packages=(caddy nginx redis-tools dnsmasq-base mosquitto) missing
+  apt_get update
+  mapfile -t missing < <(apt-get --simulate --no-install-recommends install "${packages[@]}" | awk '/^Inst lib/ { print $2 }')
+  unpack "$1" "${packages[@]}" "${missing[@]}"
+}
+
+get_ntfy() { micromamba create --yes --no-deps --prefix "$1/root" --channel conda-forge "ntfy=$NTFY"; }
+
+# Those of tests/machines/stack_images.py. Only conda-forge has Gitea and ntfy.
+install_stack_programs() {
+  install_postgres
+  install_tool stack_programs "$(debian_version)" get_stack_programs
+  command -v micromamba >/dev/null || return 0
+  install_tool gitea "$GITEA" get_gitea
+  install_tool ntfy "$NTFY" get_ntfy
 }
 
 install_prometheus() {
@@ -320,9 +345,10 @@ install_for_group() {
       install_sqlite_ciphers
       ;;
     machines)
-      ((EUID == 0)) || die "the group 'machines' needs root"
-      install_packages debootstrap iproute2 procps python3-venv
+      install_for_machines
+      install_packages python3-venv
       install_docker_programs
+      install_stack_programs
       install_tool matplotlib "$MATPLOTLIB" get_matplotlib
       ;;
     image)

@@ -2,6 +2,7 @@
 
 import contextlib
 import http.client
+import json
 import subprocess
 import threading
 import time
@@ -19,6 +20,7 @@ PAGE, DIRECTORY, ADDRESS, UNIT = "start/compose.md", "/srv/wiki", "10.0.0.50", "
 IMAGE = f"{GATEWAY}:5000/wiki:latest"
 PLUGIN = "/usr/local/lib/docker/cli-plugins/docker-compose"
 OLDEST_COMPOSE, NEWEST_COMPOSE = (ROOT / f"build/tools/{age}_compose/docker-compose" for age in ("oldest", "newest"))
+HOST = f"sudo quorate run wiki {DIRECTORY} --compose --import --floating-ip {ADDRESS} --service"
 # The processes of the containers, as the kernel has them.
 CONTAINER_PROCESSES = "pgrep -f '^/bin/(httpd|sh /tunnel)'"
 
@@ -85,11 +87,17 @@ def upgrade_docker(machine: Machine) -> None:
     machine.run("systemctl stop docker.socket docker containerd; tar -C / -xf programs.tar; rm programs.tar")
 
 
-def equip(machine: Machine, is_oldest: bool = True, cgroup_driver: str = "systemd") -> None:
+def equip(machine: Machine, is_oldest: bool = True, cgroup_driver: str = "systemd",
+          has_containerd_store: bool = False) -> None:
     """Only conda-forge has the newest Compose."""
     machine.put(PLUGIN, OLDEST_COMPOSE if is_oldest or not NEWEST_COMPOSE.exists() else NEWEST_COMPOSE)
-    machine.put("/etc/docker/daemon.json", f'{{"data-root": "/disk/docker", "insecure-registries": ["{GATEWAY}:5000"], '
-                                           f'"exec-opts": ["native.cgroupdriver={cgroup_driver}"]}}')
+    settings = {"data-root": "/disk/docker", "insecure-registries": [f"{GATEWAY}:5000"],
+                "exec-opts": [f"native.cgroupdriver={cgroup_driver}"]}
+    if has_containerd_store:
+        settings["features"] = {"containerd-snapshotter": True}
+        machine.put("/etc/containerd/config.toml", 'version = 2\nroot = "/disk/containerd"\n')
+        machine.run("systemctl restart containerd")
+    machine.put("/etc/docker/daemon.json", json.dumps(settings))
     machine.run(f"chmod +x {PLUGIN}; systemctl restart docker; docker compose version; docker version")
 
 

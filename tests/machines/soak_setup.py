@@ -3,7 +3,7 @@
 from pathlib import Path
 
 from tests.harness.machines import Machine
-from tests.machines.compose_project import DEFINITION, DIRECTORY, PAGE, compose, equip, publish, wait_settled
+from tests.machines.compose_project import DEFINITION, DIRECTORY, HOST, compose, equip, publish, wait_settled
 from tests.machines.steps import block, start_cluster
 
 MOUNT_PAGE, MOUNT_UNIT, MOUNTED_DATABASE, APP_PORT = "operating/mount-deploy.md", "quorate-mount@app", "app.db", 8002
@@ -78,5 +78,5 @@ def start_project(machines: list[Machine]) -> None:
     compose(first, "up -d web tunnel")
     compose(first, "stop")
     for machine in machines:
-        machine.run(block(PAGE, "--compose --import"))
+        machine.run(HOST)
     wait_settled(first)

@@ -1,4 +1,4 @@
-"""The manual's Compose project on three machines, from bare ones to leaving. The tests build on each other."""
+"""A single Compose project on three machines, from bare ones to leaving. The tests build on each other."""
 
 import contextlib
 import os
@@ -11,6 +11,7 @@ from tests.machines.compose_project import (
     CONTAINER_PROCESSES,
     DEFINITION,
     DIRECTORY,
+    HOST,
     IMAGE,
     PAGE,
     UNIT,
@@ -63,7 +64,7 @@ def machines(lab, tmp_path_factory):
             machine.run(f"sudo {line}")
         compose(first, "stop")
         for machine in reversed(machines):
-            machine.run(block(PAGE, "--compose --import"))
+            machine.run(HOST)
         yield machines
 
 
@@ -278,14 +279,14 @@ def test_a_restore_takes_back_an_upgrade(lab, machines, uploader, owner):
     assert successor.run("docker exec wiki-web-1 sh -c 'echo $PRICE'") == "$5\n"
     successor.run("docker rm other")
     # The machines share no directory, so only the leader has the backup.
-    machines[0].run(block(PAGE, "volume restore").strip().replace("2026-05-01T12:00:00Z", time) + " --yes")
+    machines[0].run(f"quorate volume restore wiki --at {time} --yes")
     assert show(lab) == before
 
 
 def test_after_leaving_the_project_runs_without_quorate(lab, machines, uploader):
     uploader.close()
     before, (*others, last) = show(lab), machines
-    leave = block(PAGE, "volume leave").strip()
+    leave = f"quorate volume leave wiki {DIRECTORY}"
     assert "still has a host" in last.run(f"{leave} --keep-files", status=1)
     for machine in others:
         machine.run(f'{leave}; {RUNS_NOTHING}; rmdir {DIRECTORY}; [ -z "$(docker ps -aq; docker volume ls -q)" ]')

@@ -7,6 +7,7 @@ import pytest
 from tests.harness.waiting import PATIENCE_S
 from tests.machines.compose_project import (
     DIRECTORY,
+    HOST,
     IMAGE,
     PAGE,
     PLUGIN,
@@ -19,7 +20,7 @@ from tests.machines.compose_project import (
 )
 from tests.machines.steps import block, install
 
-RUN = block(PAGE, "--compose --import").strip().removeprefix("sudo ")
+RUN = HOST.removeprefix("sudo ")
 VOLUME = "/disk/docker/volumes/wiki_data/_data"
 STATE = f"""quorate db list --format csv | cut -d , -f 1; quorate user list; ls /etc/quorate; lsattr -d {DIRECTORY}
 find /srv; docker ps -a --format '{{{{.ID}}}} {{{{.State}}}}'; docker volume inspect -f '{{{{.Options}}}}' wiki_data"""

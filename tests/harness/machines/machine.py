@@ -109,6 +109,10 @@ class Machine:
         self._transcript.note(f"{self.name} reboots")
         # The shell may be killed before systemctl returns.
         self.run("systemctl reboot", status=None)
+        self.finish_reboot()
+
+    def finish_reboot(self) -> None:
+        """After `systemctl reboot`."""
         self._boot.wait_for(lambda: not self._boot.is_running, 2 * PATIENCE_S, "the shutdown")
         self._halt()
         self.power_on()
