@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "protocol/databases/database_names.hpp"
+#include "protocol/reports/standby_problems.hpp"
 #include "server/api/mount_list.hpp"
 #include "server/volumes/restore_report.hpp"
 #include "server/volumes/volume_verdict.hpp"
@@ -52,6 +53,7 @@ SeenCondition sight_standbys(const volume::VolumeStatus& status, bool is_owned) 
   SeenCondition seen{.topic = SeenTopic::standby, .subject = status.name};
   if (!is_owned) return seen;
   std::string cause;
+  bool is_preparing = false;
   for (const MountReport& host : status.standbys) {
     if (is_silent(host)) continue;
     if (host.problem.empty()) {
@@ -59,8 +61,10 @@ SeenCondition sight_standbys(const volume::VolumeStatus& status, bool is_owned) 
       seen.message = "Volume " + status.name + " has a ready standby, on " + host.host + ".";
       return seen;
     }
+    is_preparing |= is_passing_problem(host.problem);
     cause = "On " + host.host + ": " + host.problem;
   }
+  if (is_preparing) return seen;
   seen.is_sound = false;
   seen.message = with_cause("Volume " + status.name +
                                 " has no ready standby, and would not survive the loss of " +

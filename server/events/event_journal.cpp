@@ -13,6 +13,7 @@ namespace {
 constexpr std::int64_t kFaultProofMs = 10'000;
 constexpr std::int64_t kRelapseMs = 3'600'000;
 constexpr std::int64_t kProofGrowth = 6;
+constexpr std::int64_t kPromptFaults = 4;
 
 // By topic: the kind of a fault, and of its end.
 constexpr std::array<std::array<const char*, 2>, 4> kEventKinds{
@@ -49,7 +50,7 @@ EventJournal EventJournal::from_note(std::string_view note) {
   for (const auto& [key, each] : json_field(json, "conditions").items()) {
     journal.conditions_[key] = {.is_sound = json_field(each, "is_sound") == true,
                                 .told_at_ms = json_number(each, "told_at_ms"),
-                                .proof_ms = json_number(each, "proof_ms")};
+                                .faults = json_number(each, "faults")};
   }
   for (const auto& [volume, each] : json_field(json, "owners").items()) {
     journal.owners_[volume] = {.id = json_text(each, "id"),
@@ -71,9 +72,8 @@ std::string EventJournal::to_note() const {
   }
   for (const auto& [key, each] : conditions_) {
     if (each.told_at_ms != 0)
-      json["conditions"][key] = {{"is_sound", each.is_sound},
-                                 {"told_at_ms", each.told_at_ms},
-                                 {"proof_ms", each.proof_ms}};
+      json["conditions"][key] = {
+          {"is_sound", each.is_sound}, {"told_at_ms", each.told_at_ms}, {"faults", each.faults}};
   }
   for (const auto& [volume, each] : owners_)
     json["owners"][volume] = {
@@ -108,18 +108,21 @@ void EventJournal::see(std::int64_t now_ms, const Sighting& sighting) {
 }
 
 void EventJournal::see_condition(std::int64_t now_ms, const SeenCondition& seen, Condition& known) {
-  const bool is_sound = seen.is_sound.value_or(known.is_sound);
+  if (!seen.is_sound) return;
+  const bool is_sound = *seen.is_sound;
   if (is_sound == known.is_sound) return known.differs_since_ms.reset();
-  known.differs_since_ms = std::min(known.differs_since_ms.value_or(now_ms), now_ms);
-  if (now_ms - known.differs_since_ms.value_or(now_ms) <
-      (is_sound ? known.proof_ms : kFaultProofMs))
-    return;
-  std::int64_t proof_ms = known.proof_ms;
-  if (!is_sound) {
-    const bool is_relapse = known.told_at_ms != 0 && now_ms - known.told_at_ms < kRelapseMs;
-    proof_ms = is_relapse ? std::min(proof_ms * kProofGrowth, kRelapseMs) : kFaultProofMs;
-  }
-  known = {.is_sound = is_sound, .told_at_ms = now_ms, .proof_ms = proof_ms};
+  const std::int64_t since_ms = std::min(known.differs_since_ms.value_or(now_ms), now_ms);
+  known.differs_since_ms = since_ms;
+  std::int64_t proof_ms = kFaultProofMs;
+  // People restart machines a few times in a row on purpose, but no application.
+  const std::int64_t prompt = seen.topic == SeenCondition::Topic::application ? 1 : kPromptFaults;
+  for (std::int64_t fault = prompt; is_sound && fault < known.faults && proof_ms < kRelapseMs;
+       ++fault)
+    proof_ms = std::min(proof_ms * kProofGrowth, kRelapseMs);
+  if (now_ms - since_ms < proof_ms) return;
+  const bool is_relapse = now_ms - known.told_at_ms < kRelapseMs;
+  const std::int64_t faults = is_sound ? known.faults : (is_relapse ? known.faults : 0) + 1;
+  known = {.is_sound = is_sound, .told_at_ms = now_ms, .faults = faults};
   add({.at_ms = now_ms,
        .kind = kind_of_event(seen.topic, is_sound),
        .subject = seen.subject,

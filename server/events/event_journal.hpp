@@ -85,8 +85,9 @@ class EventJournal {
     // As people were last told.
     bool is_sound = true;
     std::int64_t told_at_ms = 0;
-    // How long it must be sound before they are told. It grows with each relapse.
-    std::int64_t proof_ms = 0;
+    // In a series without an hour's rest. The more there were, the longer it must be sound before
+    // people are told.
+    std::int64_t faults = 0;
     // Since when it differs from that. It is not stored.
     std::optional<std::int64_t> differs_since_ms = {};
   };

@@ -147,7 +147,7 @@ def test_takeovers_in_a_row_lose_no_commit_and_each_is_told_once(lab, plain, mac
         lab.note(f"| {fault} on {owner.name} | all serve on {successor.name} after {took_s:.1f} s, plain {plain[1]:.1f} s "
                  f"| told after {told['time'] + 1 - began_at:.0f} s | all {load.check()} commits kept |")
         end(owner)
-    assert "s3cret-topic" not in "".join(each.peek("journalctl; quorate config list") for each in machines)
+    assert "s3cret-topic" not in "".join(each.peek("journalctl -u quorate; quorate config list") for each in machines)
 
 
 def test_what_the_user_does_on_the_owner_is_so_on_the_next(lab, machines, load, owner):

@@ -4,6 +4,7 @@
 
 #include "clients/volume/compose/machine_checks.hpp"
 #include "clients/volume/compose/project_images.hpp"
+#include "protocol/reports/standby_problems.hpp"
 
 namespace quorate::volume {
 namespace {
@@ -31,7 +32,7 @@ Result<void> ImageStock::check(const ImageRecord& image) {
     });
   }
   return machine_lacks("the owner's image " + image.name + ". " +
-                       (has_failed ? failure->second.problem : "It is being pulled."));
+                       (has_failed ? failure->second.problem : kImageIsPulled));
 }
 
 bool ImageStock::take_news() {

@@ -12,6 +12,7 @@
 
 #include "base/files/owned_descriptor.hpp"
 #include "clients/volume/compose/container_watch.hpp"
+#include "clients/volume/compose/docker_programs.hpp"
 #include "clients/volume/compose/path_facts.hpp"
 #include "clients/volume/host/path_checks.hpp"
 
@@ -88,6 +89,7 @@ Result<void> check_docker_and_compose() {
   if (auto recent = check_compose_version(); !recent) return recent;
   const Result<JsonTree> info = ask_docker({.path = "/info"});
   if (!info) return fail(info);
+  find_compose_plugin();
   const std::string driver = json_text(*info, "CgroupDriver");
   if (json_text(*info, "CgroupVersion") == "2" && (driver == "systemd" || driver == "cgroupfs"))
     return {};

@@ -8,12 +8,11 @@
 #include <sstream>
 
 #include "clients/child/child_program.hpp"
+#include "clients/volume/compose/docker_programs.hpp"
 
 namespace quorate::volume {
 namespace {
 
-// That of Debian 13, and the oldest that is tested.
-constexpr std::pair kOldestCompose{2, 26};
 // It may pull or build images, or wait for a service to finish.
 constexpr std::chrono::hours kMaxComposeTime{1};
 // Without such a file, Compose would take one from a directory above.
@@ -32,12 +31,6 @@ first compose.override.yml compose.override.yaml docker-compose.override.yml doc
 // A definition that shows what .env says about the files.
 constexpr const char* kShowNamedFiles = R"({"services": {"files": {"image": "none", "labels":
   {"named": "${COMPOSE_FILE:-}", "separator": "${COMPOSE_PATH_SEPARATOR:-:}"}}}})";
-
-// The user's context may name another daemon.
-std::vector<std::string> docker_command(std::vector<std::string> words) {
-  words.insert(words.begin(), {"docker", "--host", docker_address()});
-  return words;
-}
 
 std::vector<ContainerMount> mounts_defined_in(const JsonTree& service, const JsonTree& project) {
   std::vector<ContainerMount> mounts;
@@ -141,28 +134,6 @@ std::filesystem::path home_of_root() {
   passwd* found = nullptr;
   ::getpwuid_r(0, &entry, buffer.data(), buffer.size(), &found);
   return found != nullptr ? entry.pw_dir : "/root";
-}
-
-Result<void> check_compose_version() {
-  const std::string needed = "--compose requires Docker with Compose " +
-                             std::to_string(kOldestCompose.first) + "." +
-                             std::to_string(kOldestCompose.second) + " or later";
-  const Result<std::string> printed =
-      child::run_program({.words = docker_command({"compose", "version", "--short"})});
-  if (!printed) {
-    const bool has_docker = child::run_program({.words = {"docker", "--version"}}).has_value();
-    return fail(ErrorCode::precondition_failed,
-                needed + (has_docker ? ", but `docker compose version` fails. Install the plugin."
-                                     : ", but the program docker is missing."));
-  }
-  const std::string text = printed->substr(0, printed->find('\n'));
-  std::pair version{0, 0};
-  char dot = 0;
-  std::istringstream(text.substr(text.starts_with('v') ? 1 : 0)) >> version.first >> dot >>
-      version.second;
-  // Some builds only say "dev". An old one would refuse our options.
-  if (dot != '.' || version >= kOldestCompose) return {};
-  return fail(ErrorCode::precondition_failed, needed + ", but this machine has " + text + ".");
 }
 
 ProjectDirectory ProjectDirectory::at(const std::string& relative) const {

@@ -56,9 +56,6 @@ std::string unescaped_dollars(std::string text);
 std::string normal_path_text(const std::filesystem::path& path);
 std::filesystem::path home_of_root();
 
-// Error: precondition_failed, if Compose is missing or too old.
-Result<void> check_compose_version();
-
 class ProjectDirectory {
  public:
   // The volume's own directory.

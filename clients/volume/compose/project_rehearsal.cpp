@@ -1,5 +1,10 @@
 #include "clients/volume/compose/project_rehearsal.hpp"
 
+#include <sys/resource.h>
+
+#include <algorithm>
+#include <tuple>
+
 #include "clients/volume/compose/definition_watch.hpp"
 #include "clients/volume/compose/project_setup.hpp"
 #include "clients/volume/kernel/copy_view.hpp"
@@ -10,6 +15,7 @@ namespace {
 constexpr std::chrono::minutes kPassedRehearsalPause{4};
 constexpr std::chrono::seconds kFailedRehearsalPause{10};
 constexpr std::chrono::minutes kMaxRehearsalTime{1};
+constexpr int kRehearsalNiceness = 10;
 
 Result<MachineNeeds> rehearse_project(const ProjectDirectory& directory,
                                       const ProjectRecord& record) {
@@ -26,6 +32,13 @@ Result<MachineNeeds> rehearse_project(const ProjectDirectory& directory,
 
 bool has_recorded_files(VolumeReader& files, const std::string& path, const ProjectRecord& record) {
   return record.stamp.empty() || record.stamp == stamp_of_definition(files, path);
+}
+
+// Another owner records other ids for the same images.
+bool need_same_rehearsal(const ProjectRecord& one, const ProjectRecord& other) {
+  const auto essence = [](const auto& each) { return std::tie(each.first, each.second.wish); };
+  return one.stamp == other.stamp && one.networks == other.networks &&
+         std::ranges::equal(one.services, other.services, {}, essence, essence);
 }
 
 }  // namespace
@@ -56,7 +69,7 @@ void ProjectRehearsal::advance(const std::map<std::string, ProjectRecord>& proje
   std::erase_if(ended_, [&](const auto& each) { return !projects.contains(each.first); });
   for (const auto& [path, record] : projects) {
     const auto last = ended_.find(path);
-    if (is_expired_ || last == ended_.end() || last->second.record != record ||
+    if (is_expired_ || last == ended_.end() || !need_same_rehearsal(last->second.record, record) ||
         SteadyTime::clock::now() >= last->second.due)
       running_[path] = {.record = record};
   }
@@ -64,6 +77,8 @@ void ProjectRehearsal::advance(const std::map<std::string, ProjectRecord>& proje
   if (running_.empty()) return;
   job_.start([this, &files](const BackgroundJob::IsUnwanted& is_unwanted) {
     return with_view_of_copy(files, top_, [&] {
+      // It holds for this thread and its programs. The machine's node comes first.
+      ::setpriority(PRIO_PROCESS, 0, kRehearsalNiceness);
       for (auto& [path, attempt] : running_) {
         if (is_unwanted() || !has_recorded_files(files, path, attempt.record)) continue;
         const SteadyTime deadline = SteadyTime::clock::now() + kMaxRehearsalTime;
@@ -79,7 +94,7 @@ void ProjectRehearsal::advance(const std::map<std::string, ProjectRecord>& proje
 Result<MachineNeeds> ProjectRehearsal::result(const std::string& path,
                                               const ProjectRecord& record) const {
   const auto last = ended_.find(path);
-  if (last == ended_.end() || last->second.record != record)
+  if (last == ended_.end() || !need_same_rehearsal(last->second.record, record))
     return fail(ErrorCode::precondition_failed, kUnrehearsed);
   return last->second.result.value_or(MachineNeeds());
 }

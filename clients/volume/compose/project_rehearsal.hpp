@@ -8,10 +8,9 @@
 #include "clients/volume/compose/machine_checks.hpp"
 #include "clients/volume/compose/project_record.hpp"
 #include "clients/volume/tree/volume_reader.hpp"
+#include "protocol/reports/standby_problems.hpp"
 
 namespace quorate::volume {
-
-inline constexpr const char* kUnrehearsed = "It has not rehearsed a takeover yet.";
 
 class ProjectRehearsal {
  public:
@@ -26,7 +25,7 @@ class ProjectRehearsal {
   void advance(const std::map<std::string, ProjectRecord>& projects, VolumeReader& files);
   // Docker has changed.
   void expire();
-  // Fails until this very record has passed.
+  // Fails until the project has passed as it is recorded.
   Result<MachineNeeds> result(const std::string& path, const ProjectRecord& record) const;
   // Any thread may call it.
   void cancel() { job_.cancel(); }

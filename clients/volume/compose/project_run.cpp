@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "clients/child/lease_clock.hpp"
+#include "clients/volume/compose/docker_programs.hpp"
 
 namespace quorate::volume {
 namespace {

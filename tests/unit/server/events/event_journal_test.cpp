@@ -51,7 +51,7 @@ TEST_CASE("what fails every other minute for a day causes a handful of messages"
   std::size_t count = 0;
   for (int minute = 0; minute < 24 * 60; ++minute)
     count += watched.watch(60, node_that(minute % 2 == 0)).size();
-  CHECK(count == 3);
+  CHECK(count == 9);
 }
 
 TEST_CASE("a takeover is told at once with its cause, also if the leader has died with the owner") {
