@@ -22,7 +22,8 @@ std::string with_cause(const std::string& message, const std::string& cause) {
 
 SeenCondition sight_node(const NodeStatus& node) {
   SeenCondition seen{.topic = SeenTopic::node, .subject = node.id};
-  const std::string name = "Node " + node.id + (node.url.empty() ? "" : " (" + node.url + ")");
+  const std::string machine = node.peer.substr(0, node.peer.rfind(':'));
+  const std::string name = "Node " + node.id + (machine.empty() ? "" : " on " + machine);
   if (node.state == "running") {
     seen.is_sound = true;
     seen.message = name + " runs again.";

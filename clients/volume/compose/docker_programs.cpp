@@ -29,6 +29,7 @@ std::vector<std::string> docker_command(std::vector<std::string> words) {
   // An upgrade may have moved it.
   const bool is_direct =
       words.front() == "compose" && plugin && ::access(plugin->c_str(), X_OK) == 0;
+  if (is_direct) words.erase(words.begin());
   words.insert(words.begin(), {is_direct ? *plugin : "docker", "--host", docker_address()});
   return words;
 }
