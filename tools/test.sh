@@ -10,6 +10,7 @@
 #   QUORATE_TEST_DIFF_SEEDS        how many random schemas the tests of diffs and of undoing SQL try
 #   QUORATE_TEST_SIZES             the cases of tests/volume/test_sizes.py, such as "1x5_000_000_000 200_000x1_000"
 #   QUORATE_TEST_TAKEOVERS         how many Compose hosts the group `machines` kills in a row
+#   QUORATE_TEST_TYPO_S, _IDLE_S   how long it watches a project with a typo, and twenty idle ones
 #
 # With `pytest -p tests.further_database`, the tests of data in tests/api run on a further database. Those fail that
 # expect URLs without its prefix, or its index from a route of the cluster.

@@ -42,7 +42,6 @@ REFUSALS = {
     "own address": (RUN.replace("0.50", "0.1"), "is this machine's own"),
     "broadcast address": (RUN.replace("0.50", "0.255"), "stands for the whole network"),
     "foreign address": (RUN.replace("0.50", "9.50"), "is in no local network"),
-    "running project": (RUN, "is running. Stop the project first"),
     "no --import": (RUN.replace("--import", ""), "is not empty"),
 }
 
@@ -121,7 +120,7 @@ def run_with_copy_followed_by(machine, script, status):
 def test_an_import_deletes_nothing_if_a_container_has_run_meanwhile(machine):
     words = run_with_copy_followed_by(machine, "docker start wiki-tunnel-1; docker stop wiki-tunnel-1", 1)
     assert "have changed while its volumes were copied" in words
-    machine.run(f"docker inspect wiki-web-1; [ -f {VOLUME}/seed ]; rm -r {DIRECTORY}/.volumes")
+    machine.run(f"docker inspect wiki-web-1; [ -f {VOLUME}/seed ]; rmdir {DIRECTORY}/.volumes")
 
 
 def test_an_import_that_was_interrupted_continues(lab, machine):

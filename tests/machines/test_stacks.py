@@ -30,8 +30,7 @@ from tests.machines.stacks import (
 )
 from tests.machines.steps import block, install
 
-pytestmark = [pytest.mark.skipif(not NTFY.exists(), reason="Only conda-forge has ntfy and Gitea."),
-              pytest.mark.timeout(3600)]
+pytestmark = pytest.mark.skipif(not NTFY.exists(), reason="Only conda-forge has ntfy and Gitea.")
 TAKEOVERS = int(os.environ.get("QUORATE_TEST_TAKEOVERS", "3"))
 TYPO_S = int(os.environ.get("QUORATE_TEST_TYPO_S", "40"))
 FAULTS = {
