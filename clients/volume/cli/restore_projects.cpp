@@ -79,6 +79,20 @@ Result<std::set<std::string>> chosen_projects(const VolumeCall& call, const Proj
   return projects;
 }
 
+// A container that mounts a link has the files to which that leads.
+void add_targets_of_links(VolumeRecord& record, const ProjectDirectory& top) {
+  for (auto& [path, project] : record.projects) {
+    for (auto& [name, service] : project.services) {
+      for (const std::string& each : std::set(service.inside_paths)) {
+        std::error_code ignored;
+        const std::filesystem::path target = weakly_canonical(top.top() / each, ignored);
+        if (is_within(target, top.top()))
+          service.inside_paths.insert(target.lexically_relative(top.top()));
+      }
+    }
+  }
+}
+
 Result<void> check_nothing_is_mounted(const RestorePlan& plan, const ProjectDirectory& top) {
   for (const fuse::MountedFileSystem& each : fuse::list_mounted()) {
     if (std::ranges::any_of(plan.paths, [&](const auto& path) {
@@ -122,8 +136,9 @@ Result<RestorePlan> stage_restore(VolumeCall& call, const ProjectDirectory& top,
       !exported)
     return fail(exported);
   const Result<VolumeRecord> then = read_volume_record(saved);
-  const Result<VolumeRecord> now = then ? read_volume_record(top) : then;
+  Result<VolumeRecord> now = then ? read_volume_record(top) : then;
   if (!now) return fail(now);
+  add_targets_of_links(*now, top);
   Result<RestorePlan> plan = RestorePlan::make(projects, *then, *now);
   if (!plan) return refuse_restore(plan.error().message);
   if (auto free = check_nothing_is_mounted(*plan, top); !free) return fail(free);

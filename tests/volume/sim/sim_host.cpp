@@ -43,7 +43,8 @@ void SimHost::stand_by_and_own() {
   Standby standby(parts, *follower, options);
   OwnerWatch watch(lease, application().rounds(),
                    {.steps = way.volume.stuck_steps(), .stays_until = stays_stuck_until_}, [&] {
-                     return has_successor(way.client, way.volume.address(), lease.owner().mount);
+                     return find_successors(way.client, way.volume.address(), lease.owner().mount)
+                         .transform([](const auto& found) { return found.has_ready; });
                    });
   std::optional<Ownership> ownership;
   const auto describe = [&] {
