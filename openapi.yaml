@@ -4232,7 +4232,7 @@ paths:
         content:
           application/json:
             schema:
-              $ref: '#/components/schemas/VolumeOptions'
+              $ref: '#/components/schemas/VolumeOptionsRequest'
             example:
               arguments: [--compose, --restart, home, /opt/stacks]
               essentials: [--compose, the directory /opt/stacks]
@@ -9030,11 +9030,28 @@ components:
           allOf:
             - $ref: '#/components/schemas/VolumeOptions'
           description: Absent unless a service has stored them.
+    VolumeOptionsRequest:
+      type: object
+      description: The options with which a volume's hosts are to run.
+      additionalProperties: false
+      required: [arguments]
+      properties:
+        arguments:
+          type: array
+          minItems: 1
+          items: {type: string}
+          description: What follows `quorate run`.
+        essentials:
+          type: array
+          items: {type: string}
+          description: The options in which all hosts must agree. A standby that differs is not ready.
+        working_directory:
+          type: string
+          description: That of the command. Empty if it does not matter.
     VolumeOptions:
       type: object
       description: The options with which a volume's hosts run.
-      additionalProperties: false
-      required: [arguments]
+      required: [arguments, essentials, working_directory]
       properties:
         arguments:
           type: array

@@ -15,6 +15,9 @@ namespace {
 
 // It may pull or build images, or wait for a service to finish.
 constexpr std::chrono::hours kMaxComposeTime{1};
+constexpr const char* kRunInDirectory = R"(
+cd "$0" 2>/dev/null || { echo "The directory $0 is gone." >&2; exit 1; }
+exec "$@")";
 // Without such a file, Compose would take one from a directory above.
 constexpr const char* kFindDefinition = R"(
 for name; do
@@ -167,7 +170,7 @@ ProjectDirectory ProjectDirectory::with_variable(std::string assignment) const {
 
 Result<std::string> ProjectDirectory::run(std::vector<std::string> words,
                                           const std::string& input) const {
-  words.insert(words.begin(), {"sh", "-c", R"(cd "$0" && exec "$@")", path_});
+  words.insert(words.begin(), {"sh", "-c", kRunInDirectory, path_});
   if (!environment_.empty()) {
     words.insert(words.begin(), environment_.begin(), environment_.end());
     words.insert(words.begin(), "env");
