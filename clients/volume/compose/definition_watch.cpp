@@ -17,14 +17,14 @@ constexpr std::chrono::seconds kInvalidDefinitionPause{10};
 
 }  // namespace
 
-std::string stamp_of_file(VolumeReader& files, const std::filesystem::path& path) {
+std::string stamp_of_file(CopyReader& files, const std::filesystem::path& path) {
   const OrErrno<struct stat> file = files.status_at(path);
   if (!file || !S_ISREG(file->st_mode)) return {};
   return fmt::format("{} {} {}.{};", file->st_ino, file->st_size, file->st_ctim.tv_sec,
                      file->st_ctim.tv_nsec);
 }
 
-std::string stamp_of_definition(VolumeReader& files, const std::filesystem::path& project) {
+std::string stamp_of_definition(CopyReader& files, const std::filesystem::path& project) {
   const OrErrno<struct stat> directory = files.status_at(project);
   if (!directory) return {};
   auto names = files.names(directory->st_ino).value_or(std::vector<std::string>());

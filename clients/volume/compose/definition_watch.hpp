@@ -5,19 +5,19 @@
 
 #include "base/util/waiting.hpp"
 #include "clients/volume/compose/project_directory.hpp"
-#include "clients/volume/tree/volume_reader.hpp"
+#include "clients/volume/tree/copy_reader.hpp"
 
 namespace quorate::volume {
 
 // Both change with the files, and are the same on all hosts. They are empty if there is none. The
 // second covers the usual names in a project's directory, but not what those files include.
-std::string stamp_of_file(VolumeReader& files, const std::filesystem::path& path);
-std::string stamp_of_definition(VolumeReader& files, const std::filesystem::path& project);
+std::string stamp_of_file(CopyReader& files, const std::filesystem::path& path);
+std::string stamp_of_definition(CopyReader& files, const std::filesystem::path& project);
 
 class DefinitionWatch {
  public:
   // `files` outlives it.
-  DefinitionWatch(ProjectDirectory directory, VolumeReader& files)
+  DefinitionWatch(ProjectDirectory directory, CopyReader& files)
       : directory_(std::move(directory)), files_(files) {}
 
   struct Look {
@@ -38,7 +38,7 @@ class DefinitionWatch {
 
  private:
   const ProjectDirectory directory_;
-  VolumeReader& files_;
+  CopyReader& files_;
   ProjectDefinition definition_;
   Result<void> validity_;
   std::string stamp_;

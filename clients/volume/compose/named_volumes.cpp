@@ -147,7 +147,7 @@ Result<void> create_bound_volumes(const ProjectDirectory& directory,
 }
 
 Result<void> create_recorded_volumes(const ProjectDirectory& directory, const ProjectRecord& record,
-                                     VolumeReader& files) {
+                                     CopyReader& files) {
   for (const auto& [name, key] : record.bound_volumes) {
     if (!files.status_at(std::filesystem::path(directory.relative()) / kVolumesDirectory / key))
       continue;
@@ -157,7 +157,7 @@ Result<void> create_recorded_volumes(const ProjectDirectory& directory, const Pr
 }
 
 Result<void> provide_bound_volumes(const ProjectDirectory& directory,
-                                   const ProjectDefinition& project, VolumeReader& files) {
+                                   const ProjectDefinition& project, CopyReader& files) {
   const auto exists = [&](const std::filesystem::path& path) {
     return files.status_at(path.lexically_relative(directory.top())).has_value();
   };

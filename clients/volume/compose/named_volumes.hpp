@@ -6,7 +6,7 @@
 
 #include "clients/volume/compose/project_directory.hpp"
 #include "clients/volume/compose/project_record.hpp"
-#include "clients/volume/tree/volume_reader.hpp"
+#include "clients/volume/tree/copy_reader.hpp"
 
 namespace quorate::volume {
 
@@ -53,10 +53,10 @@ Result<void> create_bound_volumes(const ProjectDirectory& directory,
                                   const ProjectDefinition& project);
 // The same for those of the record, but it creates no directory, and leaves out those without one.
 Result<void> create_recorded_volumes(const ProjectDirectory& directory, const ProjectRecord& record,
-                                     VolumeReader& files);
+                                     CopyReader& files);
 // Creates what is missing for those of the definition, so that Compose creates no ordinary ones.
 Result<void> provide_bound_volumes(const ProjectDirectory& directory,
-                                   const ProjectDefinition& project, VolumeReader& files);
+                                   const ProjectDefinition& project, CopyReader& files);
 // Notes which of those bind the project's own directory. Another project may have come first.
 Result<void> record_bound_volumes(const ProjectDirectory& directory,
                                   const ProjectDefinition& project, ProjectRecord& record);

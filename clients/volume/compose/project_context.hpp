@@ -16,7 +16,7 @@ struct ProjectContext {
   const HostOptions& host;
   const ComposeOptions& options;
   ContainerWatch& watch;
-  VolumeReader& files;
+  CopyReader& files;
   RecordKeeper& records;
   UserCommands& user;
   child::ClusterQuestions cluster;

@@ -49,7 +49,7 @@ ProjectReadiness::ProjectReadiness(const HostOptions& host, ContainerWatch& watc
       rehearsal_(host.directory, [&watch] { watch.wake(); }),
       thread_(std::bind_front(&ProjectReadiness::run, this)) {}
 
-void ProjectReadiness::follow(VolumeReader& files) {
+void ProjectReadiness::follow(CopyReader& files) {
   const std::string stamp =
       files.status(kRootInode) ? "/" + stamp_of_file(files, kProjectRecordName) : "";
   files_ = &files;
@@ -98,7 +98,7 @@ std::optional<Result<void>> ProjectReadiness::check(const DockerNews& news) {
     if (auto usable = check_docker_and_compose(); !usable) return usable;
     has_checked_compose_ = true;
   }
-  VolumeReader* const files = files_;
+  CopyReader* const files = files_;
   if (files == nullptr || !read_record(*files) || thread_.get_stop_token().stop_requested())
     return std::nullopt;
   if (!expected_.empty() && !record_.processor.empty() &&
@@ -146,7 +146,7 @@ Result<void> ProjectReadiness::keep_containers_down() {
   return {};
 }
 
-bool ProjectReadiness::read_record(VolumeReader& files) {
+bool ProjectReadiness::read_record(CopyReader& files) {
   const std::string stamp = stamp_of_file(files, kProjectRecordName);
   if (!files.status(kRootInode)) return false;
   if (record_stamp_ == stamp) return true;
@@ -163,7 +163,7 @@ bool ProjectReadiness::read_record(VolumeReader& files) {
 }
 
 // It does all that it can, and returns the first fault.
-Result<void> ProjectReadiness::prepare_docker(VolumeReader& files) {
+Result<void> ProjectReadiness::prepare_docker(CopyReader& files) {
   const Result<std::vector<ListedContainer>> containers = list_containers();
   const Result<std::vector<DockerVolume>> volumes =
       containers ? DockerVolume::list(host_.directory) : fail(containers);

@@ -16,7 +16,7 @@ class ProjectReadiness {
   ProjectReadiness(const HostOptions& host, ContainerWatch& watch);
 
   // Call it in each round of the standby. The files outlive it.
-  void follow(VolumeReader& files);
+  void follow(CopyReader& files);
   // What is missing. Empty if the standby is ready.
   std::string problem() const EXCLUDES(mutex_);
   // For a takeover.
@@ -27,13 +27,13 @@ class ProjectReadiness {
   // Returns nullopt while the copy is not shown.
   std::optional<Result<void>> check(const DockerNews& news);
   Result<void> keep_containers_down();
-  bool read_record(VolumeReader& files);
-  Result<void> prepare_docker(VolumeReader& files);
+  bool read_record(CopyReader& files);
+  Result<void> prepare_docker(CopyReader& files);
   Result<void> check_project(const std::string& path, const ProjectRecord& project) const;
 
   const HostOptions& host_;
   ContainerWatch& watch_;
-  std::atomic<VolumeReader*> files_ = nullptr;
+  std::atomic<CopyReader*> files_ = nullptr;
   // Only follow() uses it.
   std::string seen_stamp_;
   std::optional<std::string> record_stamp_;

@@ -30,7 +30,7 @@ Result<MachineNeeds> rehearse_project(const ProjectDirectory& directory,
   return MachineNeeds::of(*definition, services);
 }
 
-bool has_recorded_files(VolumeReader& files, const std::string& path, const ProjectRecord& record) {
+bool has_recorded_files(CopyReader& files, const std::string& path, const ProjectRecord& record) {
   return record.stamp.empty() || record.stamp == stamp_of_definition(files, path);
 }
 
@@ -64,7 +64,7 @@ void ProjectRehearsal::expire() {
 }
 
 void ProjectRehearsal::advance(const std::map<std::string, ProjectRecord>& projects,
-                               VolumeReader& files) {
+                               CopyReader& files) {
   if (job_.is_running()) return;
   std::erase_if(ended_, [&](const auto& each) { return !projects.contains(each.first); });
   for (const auto& [path, record] : projects) {

@@ -7,7 +7,7 @@
 #include "clients/volume/compose/background_job.hpp"
 #include "clients/volume/compose/machine_checks.hpp"
 #include "clients/volume/compose/project_record.hpp"
-#include "clients/volume/tree/volume_reader.hpp"
+#include "clients/volume/tree/copy_reader.hpp"
 #include "protocol/reports/standby_problems.hpp"
 
 namespace quorate::volume {
@@ -22,7 +22,7 @@ class ProjectRehearsal {
   // Returns whether rehearsals have ended since the last call.
   bool take_news();
   // Begins those that are due, of the projects at these paths. `files` outlives it.
-  void advance(const std::map<std::string, ProjectRecord>& projects, VolumeReader& files);
+  void advance(const std::map<std::string, ProjectRecord>& projects, CopyReader& files);
   // Docker has changed.
   void expire();
   // Fails until the project has passed as it is recorded.

@@ -25,7 +25,7 @@ constexpr std::chrono::seconds kMaxReadingDelay{20};
 constexpr std::chrono::seconds kMaxDockerSilence{10};
 constexpr std::chrono::minutes kNetworkCheckPause{1};
 
-bool has_definition_at_top(VolumeReader& files) {
+bool has_definition_at_top(CopyReader& files) {
   return std::ranges::any_of(kComposeFileNames,
                              [&](const char* name) { return files.status_at(name).has_value(); }) ||
          files.read_file(".env", kMaxProjectRecordBytes).value_or("").contains("COMPOSE_FILE");

@@ -129,7 +129,8 @@ Result<void> ProjectSurvey::follow_containers(const HostActivity& host) {
   // After an edit, or `docker compose down -v`, an `up` could otherwise create ordinary ones.
   Result<void> recorded;
   // The user may be removing the project.
-  if (definition_.validity()) recorded = provide_bound_volumes(directory_, definition, context_.files);
+  if (definition_.validity())
+    recorded = provide_bound_volumes(directory_, definition, context_.files);
   if (recorded) recorded = record_bound_volumes(directory_, definition, record_);
   record_networks(definition, record_);
   record_other_images(definition, record_);

@@ -8,7 +8,7 @@
 
 namespace quorate::volume {
 
-Result<VolumeRecord> read_volume_record(VolumeReader& files) {
+Result<VolumeRecord> read_volume_record(CopyReader& files) {
   const OrErrno<std::string> text = files.read_file(kProjectRecordName, kMaxProjectRecordBytes);
   if (text) return VolumeRecord::parse(*text);
   errno = text.error();

@@ -6,19 +6,19 @@
 #include "base/util/checked_mutex.hpp"
 #include "clients/volume/compose/project_directory.hpp"
 #include "clients/volume/compose/project_record.hpp"
-#include "clients/volume/tree/volume_reader.hpp"
+#include "clients/volume/tree/copy_reader.hpp"
 
 namespace quorate::volume {
 
 // Errors: corrupt; io_error.
-Result<VolumeRecord> read_volume_record(VolumeReader& files);
+Result<VolumeRecord> read_volume_record(CopyReader& files);
 // The same for a directory without a volume.
 Result<VolumeRecord> read_volume_record(const ProjectDirectory& top);
 
 class RecordKeeper {
  public:
   // `files` outlives it.
-  RecordKeeper(const std::filesystem::path& top, VolumeReader& files) : top_(top), files_(files) {}
+  RecordKeeper(const std::filesystem::path& top, CopyReader& files) : top_(top), files_(files) {}
 
   Result<void> load() EXCLUDES(mutex_) EXCLUDES(writing_);
   VolumeRecord all() const EXCLUDES(mutex_);
@@ -33,7 +33,7 @@ class RecordKeeper {
   std::string stamp_of_file() const;
 
   const ProjectDirectory top_;
-  VolumeReader& files_;
+  CopyReader& files_;
   mutable Mutex mutex_;
   VolumeRecord record_ GUARDED_BY(mutex_);
   bool is_written_ GUARDED_BY(mutex_) = true;

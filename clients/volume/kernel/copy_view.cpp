@@ -21,8 +21,8 @@ namespace {
 constexpr double kViewCacheSeconds = 1;
 constexpr int kViewPollMs = 20;
 
-VolumeReader& viewed_files(fuse_req_t request) {
-  return *static_cast<VolumeReader*>(fuse_req_userdata(request));
+CopyReader& viewed_files(fuse_req_t request) {
+  return *static_cast<CopyReader*>(fuse_req_userdata(request));
 }
 
 void view_lookup(fuse_req_t request, fuse_ino_t directory, const char* name) {
@@ -57,7 +57,7 @@ void view_read(fuse_req_t request, fuse_ino_t inode, std::size_t size, off_t off
 
 void view_list(fuse_req_t request, fuse_ino_t directory, std::size_t size, off_t offset,
                fuse_file_info* /*info*/) {
-  VolumeReader& files = viewed_files(request);
+  CopyReader& files = viewed_files(request);
   const OrErrno<std::vector<std::string>> names = files.names(directory);
   if (!names) return void(fuse_reply_err(request, names.error()));
   std::string reply(size, '\0');
@@ -87,7 +87,7 @@ Result<void> mount_for_this_thread(int device, const std::filesystem::path& dire
 
 }  // namespace
 
-Result<void> with_view_of_copy(VolumeReader& files, const std::filesystem::path& directory,
+Result<void> with_view_of_copy(CopyReader& files, const std::filesystem::path& directory,
                                const std::function<void()>& work) {
   fuse_lowlevel_ops operations{};
   operations.lookup = view_lookup;

@@ -8,13 +8,13 @@
 #include <functional>
 
 #include "base/util/error.hpp"
-#include "clients/volume/tree/volume_reader.hpp"
+#include "clients/volume/tree/copy_reader.hpp"
 
 namespace quorate::volume {
 
 // Calls the work on a thread with its own mount namespace, and serves the files until it returns.
 // The work itself must not look into the directory. Error: io_error, and the work was not called.
-Result<void> with_view_of_copy(VolumeReader& files, const std::filesystem::path& directory,
+Result<void> with_view_of_copy(CopyReader& files, const std::filesystem::path& directory,
                                const std::function<void()>& work);
 
 }  // namespace quorate::volume

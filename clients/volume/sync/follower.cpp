@@ -71,7 +71,7 @@ class CacheFollower final : public Follower {
     return progress_;
   }
 
-  VolumeReader& files() override { return reader_; }
+  CopyReader& files() override { return reader_; }
 
   std::unique_ptr<VolumeTree> into_tree(const TreeOptions& options) override {
     cancel();

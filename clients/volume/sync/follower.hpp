@@ -9,8 +9,8 @@
 #include <memory>
 
 #include "clients/volume/link/volume_link.hpp"
+#include "clients/volume/tree/copy_reader.hpp"
 #include "clients/volume/tree/volume_cache.hpp"
-#include "clients/volume/tree/volume_reader.hpp"
 
 namespace quorate::volume {
 
@@ -37,7 +37,7 @@ class Follower {
   virtual FollowerProgress progress() const = 0;
 
   // Any thread may use it. It fails before the copy is complete, and after into_tree().
-  virtual VolumeReader& files() = 0;
+  virtual CopyReader& files() = 0;
 
   // Requires a catch-up after the TakeStep, and ends the follower's use. Its cost does not depend
   // on the volume's size.

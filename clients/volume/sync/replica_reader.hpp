@@ -4,12 +4,12 @@
 #pragma once
 
 #include "base/util/checked_mutex.hpp"
+#include "clients/volume/tree/copy_reader.hpp"
 #include "clients/volume/tree/tree_replica.hpp"
-#include "clients/volume/tree/volume_reader.hpp"
 
 namespace quorate::volume {
 
-class ReplicaReader final : public VolumeReader {
+class ReplicaReader final : public CopyReader {
  public:
   // Keeps readers out during the change, which returns the copy that they get from then on, or
   // null.

@@ -13,9 +13,9 @@
 
 namespace quorate::volume {
 
-class VolumeReader {
+class CopyReader {
  public:
-  virtual ~VolumeReader() = default;
+  virtual ~CopyReader() = default;
 
   // As those of VolumeTree. The status has at least the id, the mode, the size and the change time.
   virtual OrErrno<struct stat> find(InodeId directory, std::string_view name) = 0;
@@ -31,7 +31,7 @@ class VolumeReader {
   OrErrno<std::string> read_file(const std::filesystem::path& path, std::size_t max_bytes);
 };
 
-class TreeReader final : public VolumeReader {
+class TreeReader final : public CopyReader {
  public:
   // The tree outlives it.
   explicit TreeReader(VolumeTree& tree) : tree_(tree) {}

@@ -1,10 +1,10 @@
-#include "clients/volume/tree/volume_reader.hpp"
+#include "clients/volume/tree/copy_reader.hpp"
 
 #include <deque>
 
 namespace quorate::volume {
 
-OrErrno<struct stat> VolumeReader::status_at(const std::filesystem::path& path) {
+OrErrno<struct stat> CopyReader::status_at(const std::filesystem::path& path) {
   constexpr int kMaxLinksInPath = 40;
   std::deque<std::filesystem::path> rest(path.begin(), path.end());
   std::vector<InodeId> reached{kRootInode};
@@ -30,8 +30,8 @@ OrErrno<struct stat> VolumeReader::status_at(const std::filesystem::path& path) 
   return status(reached.back());
 }
 
-OrErrno<std::string> VolumeReader::read_file(const std::filesystem::path& path,
-                                             std::size_t max_bytes) {
+OrErrno<std::string> CopyReader::read_file(const std::filesystem::path& path,
+                                           std::size_t max_bytes) {
   const OrErrno<struct stat> file = status_at(path);
   if (!file && file.error() != ENOENT) return std::unexpected(file.error());
   const auto size = static_cast<std::size_t>(file ? file->st_size : 0);
