@@ -174,6 +174,38 @@ def test_what_the_user_does_on_the_owner_is_so_on_the_next(lab, machines, load, 
     eventually(lambda: projects_of(successor)["stopped"] == "running")
 
 
+def test_a_named_volume_keeps_its_files_whichever_project_names_it(lab, machines, load, owner):
+    def define(project, volume):
+        add_project(owner, project, "volumes: [data:/data]", f"volumes: {{data: {volume}}}")
+        compose_in(owner, project, "up -d")
+
+    for project in "given", "lent", "cloned", "renamed":
+        define(project, "")
+        compose_in(owner, project, f"exec app touch /data/of-{project}")
+        compose_in(owner, project, "down")
+    owner.run(f"cd {STACKS}; rm -r given lent cloned")
+    define("heir", "{name: given_data}")
+    define("borrower", "{name: lent_data, external: true}")
+    define("cloned", "")
+    define("renamed", "{name: fresh}")
+    # This one has been a volume of its own.
+    owner.put(f"{STACKS}/merged/.volumes/data/of-merged", "")
+    define("merged", "")
+    compose_in(owner, "cloned", "-p staging up -d", status=None)
+    owner.wait_for("! quorate status >status && grep 'staging-app-1 has been killed' status")
+    compose_in(owner, "cloned", "-p staging down -v")
+    owner.run(f"cd {STACKS}; mkdir attic; mv cloned attic")
+    owner.wait_for("! quorate status >status && grep 'Project cloned: Its directory is gone' status")
+    compose_in(owner, "attic/cloned", "up -d --force-recreate")
+    wait_settled(owner)
+    successor = move(lab, machines, others_than(owner, machines)[0])
+    wanted = {"heir": "of-given", "borrower": "of-lent", "attic/cloned": "of-cloned", "renamed": "", "merged": "of-merged"}
+    for project, name in wanted.items():
+        assert compose_in(successor, project, "exec app sh -c 'cd /data; echo *'").strip() == (name or "*")
+        compose_in(successor, project, "down")
+        successor.run(f"rm -r {STACKS}/{project}")
+
+
 def test_a_typo_and_a_crash_loop_hold_up_nothing_else_and_cause_no_flood(lab, machines, load, phone, owner):
     before, began = len(phone.messages()), time.monotonic()
     add_project(owner, "changed", "command: [sleeep]")
@@ -260,7 +292,7 @@ def test_one_project_goes_back_with_its_image_while_the_others_serve(lab, machin
         assert read(lab, "shop", "/cgi-bin/sales") == before
     assert set(responses) == {"hello"}
     lab.note(f"during the restore, the site has served all {len(responses)} requests")
-    owner.run(f"ls {STACKS}/.quorate-before-restore/*/shop/.volumes/db/db/PG_VERSION")
+    owner.run(f"ls {STACKS}/.quorate-before-restore/*/.docker-volumes/shop_db/db/PG_VERSION")
     wait_settled(owner)
     move(lab, machines, others_than(owner, machines)[0])
     assert read(lab, "shop", "/cgi-bin/sales").startswith(before)

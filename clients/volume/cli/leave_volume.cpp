@@ -63,7 +63,9 @@ Result<void> leave_volume(VolumeCall& call) {
   }
   const Result<std::filesystem::path> directory =
       fuse::make_mount_point(installed.value_or(call.path));
-  if (!directory) return refuse("A host still runs on " + call.path + ". Stop it first.");
+  if (!directory)
+    return refuse("A host still runs on " + call.path +
+                  ". Stop it first, or name its volume if that is not " + call.name + ".");
   if (auto lifted = unguard_directory(*directory); !lifted) return lifted;
   if (call.keeps_files) {
     if (auto given = give_back_files(call, *directory); !given) return given;

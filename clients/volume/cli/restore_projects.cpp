@@ -66,13 +66,18 @@ Result<ProjectDirectory> directory_of_own_host(VolumeCall& call) {
 Result<std::set<std::string>> chosen_projects(const VolumeCall& call, const ProjectDirectory& top) {
   std::set<std::string> projects;
   for (const std::string& given : call.chosen_paths) {
-    // "." and ".." mean the working directory, but any other relative path begins at the top.
-    const std::filesystem::path first = *std::filesystem::path(given).begin();
+    // A relative one may begin in the working directory, or at the top.
     std::error_code ignored;
-    const std::filesystem::path base =
-        first == "." || first == ".." ? std::filesystem::current_path(ignored) : top.top();
+    const std::filesystem::path here =
+        normal_path_text(std::filesystem::current_path(ignored) / given);
+    const std::filesystem::path from_top = normal_path_text(top.top() / given);
+    const bool is_here =
+        given.starts_with('.') || (leads_into(here, top.top()) && exists(here, ignored));
+    if (is_here && !given.starts_with('.') && here != from_top && exists(from_top, ignored))
+      return refuse_restore(given + " may mean " + here.string() + " or " + from_top.string() +
+                            ". Write the whole path.");
     const std::optional<std::filesystem::path> inside =
-        path_within(normal_path_text(base / given), top.top());
+        path_within(is_here ? here : from_top, top.top());
     if (!inside) return refuse_restore(given + " is not in " + top.top().string() + ".");
     projects.insert(*inside);
   }
@@ -160,9 +165,10 @@ Result<void> restore_projects(VolumeCall& call) {
   const Result<std::set<std::string>> projects = top ? chosen_projects(call, *top) : fail(top);
   if (!projects) return fail(projects);
   const std::string names = fmt::format("{}", fmt::join(*projects, ", "));
-  if (auto confirmed = confirm_restore(
-          call, "This restarts " + names + " with the files and images of " + call.at +
-                    ", and keeps the present files in " + kBeforeRestoreDirectory + ".");
+  if (auto confirmed =
+          confirm_restore(call, names,
+                          "This restarts " + names + " with the files and images of " + call.at +
+                              ", and keeps the present files in " + kBeforeRestoreDirectory + ".");
       !confirmed)
     return confirmed;
   const File lock(top->top(), O_RDONLY | O_DIRECTORY);
@@ -183,8 +189,10 @@ Result<void> restore_projects(VolumeCall& call) {
     return fail(
         ErrorCode::io_error,
         "The restore has not ended here. The volume's owner completes it. See `quorate status`.");
-  std::cout << "kept the present files in " << (top->top() / plan->aside).string() << "\nrestored "
-            << names << " to " << call.at << "\n";
+  if (const std::filesystem::path aside = top->top() / plan->aside;
+      ::access(aside.c_str(), F_OK) == 0)
+    std::cout << "kept the present files in " << aside.string() << "\n";
+  std::cout << "restored " << names << " to " << call.at << "\n";
   return {};
 }
 

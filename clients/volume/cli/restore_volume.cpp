@@ -10,11 +10,12 @@
 
 namespace quorate::volume {
 
-Result<void> confirm_restore(const VolumeCall& call, const std::string& effect) {
+Result<void> confirm_restore(const VolumeCall& call, const std::string& subject,
+                             const std::string& effect) {
   if (call.is_confirmed) return {};
   if (::isatty(STDIN_FILENO) == 0)
     return fail(ErrorCode::precondition_failed,
-                "There is no terminal to ask at. Add --yes to restore " + call.name + ".");
+                "There is no terminal to ask at. Add --yes to restore " + subject + ".");
   if (confirm_by_name(effect, call.name)) return {};
   return fail(ErrorCode::precondition_failed, "Nothing was restored.");
 }
@@ -22,7 +23,7 @@ Result<void> confirm_restore(const VolumeCall& call, const std::string& effect) 
 Result<void> restore_volume(VolumeCall& call) {
   const std::string effect = "This restarts the application with the files of " + call.at +
                              ", and keeps a fork of the volume " + call.name + " as it is now.";
-  if (auto confirmed = confirm_restore(call, effect); !confirmed) return confirmed;
+  if (auto confirmed = confirm_restore(call, call.name, effect); !confirmed) return confirmed;
   // A read is retried on all nodes, and so finds one that serves.
   const bool was_running = find_live_hosts(call).value_or(LiveHosts()).owner.has_value();
   std::cout << "restoring " << call.name << "; an interruption does not cancel that" << std::endl;

@@ -30,6 +30,7 @@ Result<void> move_volume(VolumeCall& call, const FoundVolume& volume);
 Result<void> restore_volume(VolumeCall& call);
 Result<void> restore_projects(VolumeCall& call);
 // Asks at the terminal, unless --yes is given.
-Result<void> confirm_restore(const VolumeCall& call, const std::string& effect);
+Result<void> confirm_restore(const VolumeCall& call, const std::string& subject,
+                             const std::string& effect);
 
 }  // namespace quorate::volume

@@ -47,10 +47,20 @@ Result<std::vector<Container>> ContainerAdmission::survey(
     } else {
       kill_containers({each.id});
       if (is_own) objection_ = checked.error().message;
+      if (!is_own && each.is_service()) killed_strangers_.insert(each.id);
       if (each.is_running)
         spdlog::warn("Killed the container {}. {}", each.name, checked.error().message);
     }
   }
+  std::erase_if(killed_strangers_, [&](const std::string& id) {
+    const auto killed = std::ranges::find(*containers, id, &Container::id);
+    if (killed == containers->end() || killed->project == record.name) return true;
+    stranger_ =
+        "The container " + killed->name +
+        " has been killed, since its volumes are not replicated. Remove it, and give the project " +
+        killed->project + " a directory of its own.";
+    return false;
+  });
   take_over_restarts(*containers);
   admitted_ = std::move(admitted);
   return containers;

@@ -49,6 +49,7 @@ class ContainerAdmission {
   // By id.
   std::map<std::string, std::string> policies_;
   ContainerIds admitted_;
+  ContainerIds killed_strangers_;
   std::string objection_;
   std::string stranger_;
   HazardWatch hazards_;

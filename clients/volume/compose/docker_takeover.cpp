@@ -7,7 +7,7 @@
 #include <ranges>
 
 #include "clients/volume/compose/accepted_outside.hpp"
-#include "clients/volume/compose/named_volumes.hpp"
+#include "clients/volume/compose/bound_volumes.hpp"
 #include "clients/volume/compose/shared_networks.hpp"
 
 namespace quorate::volume {
@@ -52,6 +52,10 @@ Result<void> take_over_docker(ProjectContext& context) {
       return cleared;
   }
   const VolumeRecord record = context.records.all();
+  if (auto created = create_stored_volumes(context.host.directory, record,
+                                           names_of_stored_volumes(context.files));
+      !created)
+    return created;
   for (const auto& [path, project] : record.projects) {
     if (project.is_up()) std::ignore = provide_fixed_networks(project, record);
   }
@@ -59,7 +63,6 @@ Result<void> take_over_docker(ProjectContext& context) {
     const auto names = project.bound_volumes | std::views::keys;
     context.watch.include(path, project.name, {names.begin(), names.end()});
     // The project itself tries again, and reports a fault as its own.
-    std::ignore = create_recorded_volumes(context.directory_at(path), project, context.files);
     std::ignore = provide_networks(project);
   }
   if (auto kept =

@@ -60,12 +60,6 @@ Result<void> make_true_copy(const std::filesystem::path& original,
   return {};
 }
 
-// Docker keeps other users out of its own volumes too.
-Result<void> create_directory_of_volume(const ProjectDirectory& directory, const std::string& key) {
-  if (auto made = directory.create_private_directory(kVolumesDirectory); !made) return made;
-  return directory.create_directory(std::filesystem::path(kVolumesDirectory) / key);
-}
-
 DockerVolume docker_volume_in(const JsonTree& json, const std::filesystem::path& top) {
   using Kind = DockerVolume::Kind;
   DockerVolume volume{.name = json_text(json, "Name"),
@@ -79,18 +73,6 @@ DockerVolume docker_volume_in(const JsonTree& json, const std::filesystem::path&
   if (options.empty()) volume.kind = Kind::ordinary;
   if (device.is_absolute() && leads_into(device, top)) volume.kind = Kind::replicated;
   return volume;
-}
-
-Result<void> bind_docker_volume(const ProjectDirectory& directory, const std::string& project,
-                                const std::string& name, const std::string& key) {
-  const std::string path = directory.path() / kVolumesDirectory / key;
-  const JsonTree body{{"Name", name},
-                      {"Driver", "local"},
-                      {"DriverOpts", {{"type", "none"}, {"o", "bind"}, {"device", path}}},
-                      {"Labels", {{kProjectLabel, project}, {"com.docker.compose.volume", key}}}};
-  const Result<JsonTree> created =
-      ask_docker({.method = "POST", .path = "/volumes/create", .body = body});
-  return created ? Result<void>() : fail(created);
 }
 
 }  // namespace
@@ -112,8 +94,8 @@ Result<std::vector<DockerVolume>> DockerVolume::list(const std::filesystem::path
 }
 
 bool DockerVolume::is_of_host() const {
-  return kind == Kind::replicated &&
-         std::filesystem::path(bound_path).parent_path().filename() == kVolumesDirectory;
+  const std::filesystem::path parent = std::filesystem::path(bound_path).parent_path().filename();
+  return kind == Kind::replicated && (parent == kVolumesDirectory || parent == kVolumesByName);
 }
 
 std::string path_bound_by(const JsonTree& options) {
@@ -125,79 +107,6 @@ std::unexpected<Error> volume_in_the_way(const std::string& name) {
   return fail(ErrorCode::precondition_failed,
               "This machine has a Docker volume " + name +
                   " that is not replicated. Save what you need of it, and remove it.");
-}
-
-Result<void> create_bound_volume(const ProjectDirectory& directory, const std::string& project,
-                                 const std::string& name, const std::string& key) {
-  if (auto made = create_directory_of_volume(directory, key); !made) return made;
-  return bind_docker_volume(directory, project, name, key);
-}
-
-Result<void> create_bound_volumes(const ProjectDirectory& directory,
-                                  const ProjectDefinition& project) {
-  for (const auto& [name, key] : project.volumes) {
-    const Result<DockerVolume> volume = DockerVolume::find(name, directory.top());
-    if (!volume) return fail(volume);
-    if (volume->kind == DockerVolume::Kind::replicated) continue;
-    if (volume->kind != DockerVolume::Kind::missing) return volume_in_the_way(name);
-    if (auto created = create_bound_volume(directory, project.name, name, key); !created)
-      return created;
-  }
-  return {};
-}
-
-Result<void> create_recorded_volumes(const ProjectDirectory& directory, const ProjectRecord& record,
-                                     CopyReader& files) {
-  for (const auto& [name, key] : record.bound_volumes) {
-    if (!files.status_at(std::filesystem::path(directory.relative()) / kVolumesDirectory / key))
-      continue;
-    if (auto bound = bind_docker_volume(directory, record.name, name, key); !bound) return bound;
-  }
-  return {};
-}
-
-Result<void> provide_bound_volumes(const ProjectDirectory& directory,
-                                   const ProjectDefinition& project, CopyReader& files) {
-  const auto exists = [&](const std::filesystem::path& path) {
-    return files.status_at(path.lexically_relative(directory.top())).has_value();
-  };
-  for (const auto& [name, key] : project.volumes) {
-    const Result<DockerVolume> volume = DockerVolume::find(name, directory.top());
-    if (!volume) return fail(volume);
-    const std::filesystem::path own = directory.path() / kVolumesDirectory / key;
-    if (volume->kind != DockerVolume::Kind::missing) {
-      if (!volume->is_of_host() || exists(volume->bound_path)) continue;
-      // Its project has been moved here. Docker refuses while a container has the volume.
-      if (volume->bound_path != own && !remove_docker_volume(name)) continue;
-    }
-    if (!exists(own)) {
-      if (auto made = create_directory_of_volume(directory, key); !made) return made;
-    }
-    if (auto bound = bind_docker_volume(directory, project.name, name, key); !bound) return bound;
-    spdlog::info("Created the Docker volume {}, with the files in {}.", name, own.string());
-  }
-  return {};
-}
-
-Result<void> record_bound_volumes(const ProjectDirectory& directory,
-                                  const ProjectDefinition& project, ProjectRecord& record) {
-  // A container may still have one that the definition no longer names.
-  std::erase_if(record.bound_volumes, [&](const auto& each) {
-    return !project.volumes.contains(each.first) &&
-           std::ranges::none_of(record.services, [&](const auto& service) {
-             return service.second.volumes.contains(each.first);
-           });
-  });
-  for (const auto& [name, key] : project.volumes) {
-    const Result<DockerVolume> volume = DockerVolume::find(name, directory.top());
-    if (!volume) return fail(volume);
-    if (!volume->is_of_host()) continue;
-    const std::filesystem::path bound = volume->bound_path;
-    record.bound_volumes.erase(name);
-    if (bound.parent_path() == directory.path() / kVolumesDirectory)
-      record.bound_volumes[name] = bound.filename();
-  }
-  return {};
 }
 
 Result<void> remove_docker_volume(const std::string& name) {

@@ -1,16 +1,15 @@
-// A project's named volumes are Docker volumes that bind .volumes/KEY in its directory. So the
-// definition stays as it is, and Docker still fills an empty one from the image.
+// What Docker says about its volumes, and how one is removed or copied.
 //
 // Threads: any. Calls block. Errors: those of Docker, and of ProjectDirectory.
 #pragma once
 
 #include "clients/volume/compose/project_directory.hpp"
-#include "clients/volume/compose/project_record.hpp"
-#include "clients/volume/tree/copy_reader.hpp"
 
 namespace quorate::volume {
 
+// See bound_volumes.hpp.
 inline constexpr const char* kVolumesDirectory = ".volumes";
+inline constexpr const char* kVolumesByName = ".docker-volumes";
 
 struct DockerVolume {
   enum class Kind : std::uint8_t {
@@ -45,21 +44,6 @@ std::string path_bound_by(const JsonTree& options);
 // The error for one that is in the way of a replicated one.
 std::unexpected<Error> volume_in_the_way(const std::string& name);
 
-// Creates the directory too. Has no effect on Docker if it has a volume of that name.
-Result<void> create_bound_volume(const ProjectDirectory& directory, const std::string& project,
-                                 const std::string& name, const std::string& key);
-// The same for all of the definition. Fails if an unreplicated one is in the way.
-Result<void> create_bound_volumes(const ProjectDirectory& directory,
-                                  const ProjectDefinition& project);
-// The same for those of the record, but it creates no directory, and leaves out those without one.
-Result<void> create_recorded_volumes(const ProjectDirectory& directory, const ProjectRecord& record,
-                                     CopyReader& files);
-// Creates what is missing for those of the definition, so that Compose creates no ordinary ones.
-Result<void> provide_bound_volumes(const ProjectDirectory& directory,
-                                   const ProjectDefinition& project, CopyReader& files);
-// Notes which of those bind the project's own directory. Another project may have come first.
-Result<void> record_bound_volumes(const ProjectDirectory& directory,
-                                  const ProjectDefinition& project, ProjectRecord& record);
 // Fails if a container has it. The files of a bound one stay.
 Result<void> remove_docker_volume(const std::string& name);
 // Removes a bound one that a former ownership has left. If Docker keeps it, makes sure that it

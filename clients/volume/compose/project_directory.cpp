@@ -7,6 +7,7 @@
 #include <cstdlib>
 #include <sstream>
 
+#include "base/util/ascii.hpp"
 #include "clients/child/child_program.hpp"
 #include "clients/volume/compose/docker_programs.hpp"
 
@@ -130,6 +131,13 @@ std::string normal_path_text(const std::filesystem::path& path) {
   return (path / "").lexically_normal().parent_path();
 }
 
+bool is_name_of_docker_volume(const std::string& name) {
+  return !name.empty() && is_letter_or_digit(name.front()) &&
+         std::ranges::all_of(name, [](char each) {
+           return is_letter_or_digit(each) || each == '_' || each == '.' || each == '-';
+         });
+}
+
 std::filesystem::path home_of_root() {
   constexpr std::size_t kMaxEntryBytes = 4'096;
   std::array<char, kMaxEntryBytes> buffer{};
@@ -217,7 +225,8 @@ Result<ProjectDefinition> ProjectDirectory::load_definition() const {
   for (const auto& [key, volume] : json_field(widest, "volumes").items()) {
     if (!is_kept_by_docker(volume)) continue;
     // It becomes the name of a directory.
-    if (key.contains('/') || key == "." || key == ".." || json_text(volume, "name").empty())
+    if (key.contains('/') || key == "." || key == ".." ||
+        !is_name_of_docker_volume(json_text(volume, "name")))
       return fail(ErrorCode::io_error, "The volume " + key + " cannot be replicated. Rename it.");
     project.volumes[json_text(volume, "name")] = key;
   }
@@ -290,11 +299,6 @@ Result<void> ProjectDirectory::replace_file(const std::string& name,
   const Result<std::string> replaced =
       run({"sh", "-c", R"(rm -f "$0.new" && cat >"$0.new" && mv -T "$0.new" "$0")", name}, text);
   return replaced ? Result<void>() : fail(replaced);
-}
-
-Result<void> ProjectDirectory::create_directory(const std::string& name) const {
-  const Result<std::string> created = run({"sh", "-c", R"(umask 022 && mkdir -p "$0")", name});
-  return created ? Result<void>() : fail(created);
 }
 
 Result<void> ProjectDirectory::create_private_directory(const std::string& name) const {

@@ -55,6 +55,8 @@ std::string unescaped_dollars(std::string text);
 // Without dots, and without a slash at its end.
 std::string normal_path_text(const std::filesystem::path& path);
 std::filesystem::path home_of_root();
+// By Docker's own rule. It is then also a plain name for a directory.
+bool is_name_of_docker_volume(const std::string& name);
 
 class ProjectDirectory {
  public:
@@ -93,7 +95,6 @@ class ProjectDirectory {
   // Names are relative. A missing file is empty.
   Result<std::string> read_file(const std::string& name) const;
   Result<void> replace_file(const std::string& name, const std::string& text) const;
-  Result<void> create_directory(const std::string& name) const;
   // Only root can enter it, unless it exists.
   Result<void> create_private_directory(const std::string& name) const;
 

@@ -7,6 +7,7 @@
 #include <future>
 
 #include "clients/volume/compose/accepted_outside.hpp"
+#include "clients/volume/compose/bound_volumes.hpp"
 #include "clients/volume/compose/import_proof.hpp"
 #include "clients/volume/compose/import_record.hpp"
 #include "clients/volume/compose/machine_checks.hpp"
@@ -29,7 +30,7 @@ Result<SourceTree> scan_in_use(const std::filesystem::path& directory) {
 
 Result<void> check_files_can_move(const ImportedProjects& projects, const ProjectDirectory& top,
                                   const HostOptions& host, const ComposeOptions& options) {
-  std::vector<std::filesystem::path> volumes;
+  std::vector<std::filesystem::path> volumes{top.path() / kVolumesByName};
   for (const ImportedProject& project : projects) {
     volumes.push_back(project.directory.path() / kVolumesDirectory);
     for (const DockerVolume& each : project.ordinary) {
@@ -86,9 +87,10 @@ Result<std::vector<Container>> copy_volumes_at_rest(const ImportedProjects& proj
     for (const DockerVolume& volume : project.ordinary) {
       spdlog::info("Copying the Docker volume {} into the directory.", volume.name);
       const std::filesystem::path copy =
-          project.directory.path() / kVolumesDirectory / project.definition.volumes.at(volume.name);
+          top / place_of_volume(project.directory, volume.name,
+                                project.definition.volumes.at(volume.name));
       const bool is_new = ::access(copy.c_str(), F_OK) != 0;
-      if (auto made = project.directory.create_private_directory(kVolumesDirectory); !made)
+      if (auto made = project.directory.create_private_directory(copy.parent_path()); !made)
         return fail(made);
       if (auto copied = copy_docker_volume(volume, copy); !copied) return fail(copied);
       if (is_new) copies.push_back(copy);
@@ -120,10 +122,10 @@ Result<void> replace_docker_volumes(const ImportedProjects& projects, VolumeReco
   for (const ImportedProject& project : projects) {
     if (auto created = create_bound_volumes(project.directory, project.definition); !created)
       return created;
-    if (auto recorded = record_bound_volumes(project.directory, project.definition,
-                                             record.projects.at(project.directory.relative()));
-        !recorded)
+    ProjectRecord own = record.projects.at(project.directory.relative());
+    if (auto recorded = record_bound_volumes(project.directory, project.definition, own); !recorded)
       return recorded;
+    record.put(project.directory.relative(), std::move(own));
   }
   return {};
 }

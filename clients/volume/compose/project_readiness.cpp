@@ -5,8 +5,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "clients/volume/compose/bound_volumes.hpp"
 #include "clients/volume/compose/definition_watch.hpp"
-#include "clients/volume/compose/named_volumes.hpp"
 #include "clients/volume/compose/record_keeper.hpp"
 #include "clients/volume/compose/shared_networks.hpp"
 
@@ -164,6 +164,11 @@ bool ProjectReadiness::read_record(CopyReader& files) {
 
 // It does all that it can, and returns the first fault.
 Result<void> ProjectReadiness::prepare_docker(CopyReader& files) {
+  // A project may name these as external ones.
+  if (auto created =
+          create_stored_volumes(host_.directory, record_, names_of_stored_volumes(files));
+      !created)
+    return created;
   const Result<std::vector<ListedContainer>> containers = list_containers();
   const Result<std::vector<DockerVolume>> volumes =
       containers ? DockerVolume::list(host_.directory) : fail(containers);
@@ -173,7 +178,7 @@ Result<void> ProjectReadiness::prepare_docker(CopyReader& files) {
     if (first) first = naming_project(path, provide_fixed_networks(project, record_));
   }
   for (const bool is_expected : {true, false}) {
-    for (auto [path, project] : record_.projects) {
+    for (const auto& [path, project] : record_.projects) {
       if (expected_.contains(path) != is_expected || thread_.get_stop_token().stop_requested())
         continue;
       const auto note = [&first, is_expected, at = path](Result<void> result) {
@@ -188,10 +193,7 @@ Result<void> ProjectReadiness::prepare_docker(CopyReader& files) {
       note(check_project_name(project.name, *containers, host_.directory));
       if (const Result<MachineNeeds> needs = rehearsal_.result(path, project))
         note(needs->check_docker(*containers, host_.directory));
-      // Another project may name these as external ones.
       note(provide_networks(project));
-      for (const DockerVolume& each : *volumes) project.bound_volumes.erase(each.name);
-      note(create_recorded_volumes(ProjectDirectory(host_.directory).at(path), project, files));
     }
   }
   return first;

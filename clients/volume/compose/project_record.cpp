@@ -138,6 +138,9 @@ Result<VolumeRecord> VolumeRecord::parse(const std::string& text) {
                     "starts with the images that this machine has. Start any others yourself.");
   }
   VolumeRecord record{.processor = json_text(json, "processor")};
+  for (const auto& [name, key] : json_field(json, "top_volumes").items()) {
+    if (key.is_string() && is_path_in_volume(key)) record.top_volumes[name] = key;
+  }
   if (!json_text(json, "name").empty()) record.projects[kTopPath] = project_record_in(json);
   for (const auto& [path, project] : json_field(json, "projects").items()) {
     if (is_path_in_volume(path)) record.projects[path] = project_record_in(project);
@@ -146,8 +149,10 @@ Result<VolumeRecord> VolumeRecord::parse(const std::string& text) {
 }
 
 std::string VolumeRecord::text() const {
-  JsonTree json{
-      {"format", kProjectRecordFormat}, {"processor", processor}, {"services", JsonTree::object()}};
+  JsonTree json{{"format", kProjectRecordFormat},
+                {"processor", processor},
+                {"top_volumes", top_volumes},
+                {"services", JsonTree::object()}};
   for (const auto& [path, project] : projects) {
     if (path == kTopPath) {
       json.update(project_record_json(project));
@@ -156,6 +161,14 @@ std::string VolumeRecord::text() const {
     }
   }
   return json.dump(2, ' ', false, JsonTree::error_handler_t::replace) + '\n';
+}
+
+void VolumeRecord::put(const std::string& path, ProjectRecord project) {
+  for (const auto& volume : path == kTopPath ? project.bound_volumes : decltype(top_volumes)()) {
+    std::erase_if(top_volumes, [&](const auto& each) { return each.second == volume.second; });
+    top_volumes[volume.first] = volume.second;
+  }
+  projects[path] = std::move(project);
 }
 
 std::string processor_of_machine() {

@@ -70,7 +70,7 @@ struct ProjectRecord {
   std::map<std::string, ServiceRecord> services = {};
   // Those of hooks and mounts, by their names.
   std::map<std::string, ImageRecord> other_images = {};
-  // The keys of the Docker volumes that bind its own .volumes, by their names in Docker.
+  // The keys of its replicated Docker volumes, by their names in Docker.
   std::map<std::string, std::string> bound_volumes = {};
   // For each of its external bridge networks, the body of the request that creates it.
   std::map<std::string, std::string> networks = {};
@@ -86,10 +86,13 @@ struct VolumeRecord {
   // An empty text is an empty record. Error: corrupt.
   static Result<VolumeRecord> parse(const std::string& text);
   std::string text() const;
+  void put(const std::string& path, ProjectRecord project);
   bool operator==(const VolumeRecord&) const = default;
 
   // The last owner's, as uname names it.
   std::string processor = {};
+  // Those of the project at the top. They stay when it drops them, since another may name them.
+  std::map<std::string, std::string> top_volumes = {};
   // By their paths.
   std::map<std::string, ProjectRecord> projects = {};
 };

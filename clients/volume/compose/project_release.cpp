@@ -3,8 +3,8 @@
 #include <spdlog/spdlog.h>
 #include <unistd.h>
 
+#include "clients/volume/compose/bound_volumes.hpp"
 #include "clients/volume/compose/container_watch.hpp"
-#include "clients/volume/compose/named_volumes.hpp"
 #include "clients/volume/compose/project_images.hpp"
 #include "clients/volume/compose/record_keeper.hpp"
 #include "clients/volume/compose/shared_networks.hpp"
@@ -53,13 +53,8 @@ Result<void> release_projects(const std::filesystem::path& directory) {
                                    !ask_docker({.path = "/_ping"})))
     return {};
   if (auto removed = remove_leftovers_of_host(directory); !removed) return removed;
-  // These come first, since another project may name the same volume.
-  for (const auto& [path, project] : record->projects) {
-    for (const auto& [name, key] : project.bound_volumes) {
-      if (auto created = create_bound_volume(top.at(path), project.name, name, key); !created)
-        return created;
-    }
-  }
+  const auto names = names_in(directory / kVolumesByName).value_or(std::vector<std::string>());
+  if (auto created = create_stored_volumes(directory, *record, names); !created) return created;
   for (const auto& [path, project] : record->projects) {
     if (auto released = release_one_project(top.at(path), project, *record); !released)
       return fail(released.error().code, about_project(path, released.error().message));

@@ -176,6 +176,11 @@ void ProjectSet::tend_volume() {
     ProjectRecord none;
     if (strays_.survey(strays.containers, {.definition = {}}, none)) stray_marks_ = strays.marks;
   }
+  // As after `docker volume prune`. A project may name one as external.
+  if (const std::uint64_t removals = context_.watch.news().removals;
+      removals != removals_ && create_stored_volumes(context_.host.directory, records_.all(),
+                                                     names_of_stored_volumes(files_)))
+    removals_ = removals;
   if (SteadyTime::clock::now() < network_due_) return;
   network_due_ = SteadyTime::clock::now() + kNetworkCheckPause;
   const std::string divided = describe_divided_network(records_.all(), context_.host.directory);

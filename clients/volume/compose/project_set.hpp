@@ -56,6 +56,7 @@ class ProjectSet {
   // For the containers of no project.
   ContainerAdmission strays_{context_, context_.directory_at(kTopPath)};
   std::vector<std::uint64_t> stray_marks_;
+  std::uint64_t removals_ = 0;
   ProjectRestore restore_{context_};
   // For the preparation.
   child::Supervisor supervisor_{true};

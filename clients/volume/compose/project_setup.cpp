@@ -14,8 +14,8 @@ namespace {
 
 // Fills the directory of a volume, which is missing or empty, at once.
 constexpr const char* kAdoptFiles = R"sh(
-mkdir -p -m 700 .volumes && cd .volumes && rm -rf "./$1 (incomplete)" &&
-cp -a -T "$0" "./$1 (incomplete)" && mv -T "./$1 (incomplete)" "./$1" && sync .)sh";
+mkdir -p -m 700 "$(dirname "$1")" && rm -rf "$1 (incomplete)" &&
+cp -a -T "$0" "$1 (incomplete)" && mv -T "$1 (incomplete)" "$1" && sync .)sh";
 
 Result<void> compose_services(const ProjectDirectory& directory, std::vector<std::string> words,
                               const std::vector<std::string>& services, const PinnedImages& pins) {
@@ -92,6 +92,7 @@ Result<void> ProjectSetup::check_machine(const ProjectDirectory& directory,
   // Compose would take the other's containers for this one's.
   for (const auto& [path, other] : context_.records.all().projects) {
     if (other.name == definition.name && other.is_up() && path != directory.relative() &&
+        context_.files.status_at(path) &&
         (!record.is_up() || !context_.watch.known_at(path).containers.empty()))
       return fail(ErrorCode::precondition_failed, "The project in " + path + " is named " +
                                                       other.name + " too. Rename one of them.");
@@ -116,11 +117,13 @@ Result<void> ProjectSetup::replace_ordinary(const ProjectDirectory& directory,
   }
   if (std::error_code error; std::filesystem::is_empty(volume.files, error))
     return remove_docker_volume(volume.name);
-  const std::string& key = definition.volumes.at(volume.name);
-  const OrErrno<struct stat> own = context_.files.status_at(
-      std::filesystem::path(directory.relative()) / kVolumesDirectory / key);
+  const std::filesystem::path place =
+      place_of_volume(directory, volume.name, definition.volumes.at(volume.name));
+  const OrErrno<struct stat> own = context_.files.status_at(place);
   if (!own || context_.files.names(own->st_ino) == std::vector<std::string>()) {
-    if (auto moved = directory.run({"sh", "-c", kAdoptFiles, volume.files, key}); !moved)
+    if (auto moved =
+            directory.run({"sh", "-c", kAdoptFiles, volume.files, directory.top() / place});
+        !moved)
       return fail(moved);
     spdlog::info("Moved the files of the Docker volume {} into the volume.", volume.name);
     return remove_docker_volume(volume.name);

@@ -4,7 +4,7 @@
 // Threads: one at a time. Calls block. One object serves one ownership.
 #pragma once
 
-#include "clients/volume/compose/named_volumes.hpp"
+#include "clients/volume/compose/bound_volumes.hpp"
 #include "clients/volume/compose/project_context.hpp"
 
 namespace quorate::volume {

@@ -6,7 +6,7 @@
 #include <ranges>
 #include <utility>
 
-#include "clients/volume/compose/named_volumes.hpp"
+#include "clients/volume/compose/bound_volumes.hpp"
 #include "clients/volume/compose/project_images.hpp"
 #include "clients/volume/compose/service_wishes.hpp"
 #include "clients/volume/compose/shared_networks.hpp"
@@ -56,8 +56,14 @@ Result<ProjectSight> ProjectSurvey::look(const HostActivity& host) {
        {admission_.stranger(), proof_.problem(), admission_.hazards().problem()}) {
     if (!each.empty() && (record_.is_up() || each == admission_.stranger())) sight.hazard = each;
   }
-  if (!definition_.validity())
+  if (!containers_.empty() && !context_.files.status_at(path_)) {
+    sight.hazard =
+        "Its directory is gone. If you have moved it, run `docker compose up -d --force-recreate` "
+        "there. Otherwise, run `docker compose -p " +
+        record_.name + " down`.";
+  } else if (!definition_.validity()) {
     sight.remark = "A takeover would fail: " + definition_.validity().error().message;
+  }
   return sight;
 }
 

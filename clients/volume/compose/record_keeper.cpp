@@ -45,7 +45,7 @@ Result<void> RecordKeeper::store(const std::string& path, std::optional<ProjectR
   MutexLock lock(mutex_);
   if (record) {
     if (record->is_proven) record_.processor = processor_of_machine();
-    record_.projects[path] = std::move(*record);
+    record_.put(path, std::move(*record));
   } else if (record_.projects.erase(path) == 0) {
     return {};
   }

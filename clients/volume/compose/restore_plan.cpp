@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "clients/volume/compose/named_volumes.hpp"
 #include "clients/volume/copy/path_kinds.hpp"
 
 namespace quorate::volume {
@@ -37,6 +38,11 @@ std::set<std::string> paths_of_project(const std::string& path, const VolumeReco
   paths.insert(path);
   for (const auto& [name, service] : project->second.services)
     paths.insert(service.inside_paths.begin(), service.inside_paths.end());
+  // One that was down at its import has had no container here.
+  for (const auto& [name, key] : project->second.bound_volumes) {
+    if (path != kTopPath && is_name_of_docker_volume(name))
+      paths.insert(std::string(kVolumesByName) + "/" + name);
+  }
   paths.erase(kTopPath);
   return paths;
 }

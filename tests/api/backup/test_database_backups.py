@@ -120,7 +120,7 @@ def test_a_name_means_the_database_that_had_it_then(make_server: MakeServer, tmp
 
 def test_a_point_in_time_needs_a_backup(make_server: MakeServer, tmp_path: Path) -> None:
     server = make_server("--db", tmp_path / "data.db")
-    assert "--backup-to" in refused(server, "main", 1, 400, "malformed_request")
+    assert "config set backup-to" in refused(server, "main", 1, 400, "malformed_request")
 
 
 def test_a_lost_cluster_comes_back_with_all_databases(make_server: MakeServer, tmp_path: Path) -> None:

@@ -79,7 +79,7 @@ def test_taken_and_unknown_names_are_errors(quorate, tmp_path):
 
 @pytest.mark.parametrize(("arguments", "words"), [
     ("create a --from none", "`quorate db list` lists"), ("limit none 1MiB", "`quorate db list` lists"),
-    ("delete none --yes", "`quorate db list` lists"), ("create a --from main --at 1", "Without --at,"),
+    ("delete none --yes", "`quorate db list` lists"), ("create a --from main --at 1", "--at requires"),
     ("create a --from main --at yesterday", "--at must be"), ("create a --from main --max-size 1", "--max-size of 1."),
 ])
 def test_errors_name_options_and_commands(quorate, arguments, words):

@@ -83,7 +83,7 @@ def test_a_bad_file_is_refused_and_not_kept(node: Server) -> None:
 
 
 def test_the_list_and_unknown_names(node: Server) -> None:
-    assert sum(each["common"] for each in node.get("/v1/settings").json()["settings"]) == 19
+    assert sum(each["common"] for each in node.get("/v1/settings").json()["settings"]) == 20
     assert "Did you mean backup-to?" in assert_problem(node.get("/v1/settings/backup_to"), 404, "not_found")["detail"]
 
 

@@ -13,7 +13,7 @@ from tests.harness.waiting import eventually
 
 @pytest.fixture
 def server(tmp_path):
-    running = Server(tmp_path, "--audit-log", "audit", "--webhook-timeout-ms", 1000, "--log-requests").start()
+    running = Server(tmp_path, "--audit-log", "audit", "--webhook-timeout-ms", 1000, "--log-requests", "true").start()
     yield running
     assert running.stop() == 0
 

@@ -96,6 +96,16 @@ TEST_CASE("the record of release 1.0 is the project at the top, and any record r
   CHECK(VolumeRecord::parse(record->text()) == *record);
 }
 
+TEST_CASE("a volume of the project at the top is remembered until its key has another name") {
+  VolumeRecord record;
+  record.put(kTopPath,
+             {.name = "wiki", .bound_volumes = {{"wiki_db", "db"}, {"wiki_files", "files"}}});
+  record.put(kTopPath, {.name = "docs", .bound_volumes = {{"docs_files", "files"}}});
+  record.projects.clear();
+  CHECK(VolumeRecord::parse(record.text())->top_volumes ==
+        std::map<std::string, std::string>{{"wiki_db", "db"}, {"docs_files", "files"}});
+}
+
 TEST_CASE("a restore takes all that a project mounts, but nothing that another uses") {
   VolumeRecord volume{.projects = {{"shop", project_that_mounts({"shop/db", "shop-files"})},
                                    {"shop2", project_that_mounts({})},
