@@ -19,6 +19,7 @@ TOOLS = ROOT / "build/tools"
 UNPACKED, NTFY, GITEA = TOOLS / "stack_programs", TOOLS / "ntfy/root/bin/ntfy", TOOLS / "gitea/root/bin/gitea"
 APPLETS = "sh cat httpd sleep test touch mkdir wget date tail locale"
 USERS = "root:x:0:0::/root:/bin/sh\napp:x:999:999::/data:/bin/sh\nnobody:x:65534:65534::/:/bin/sh\n"
+GROUPS = "root:x:0:\nnogroup:x:65534:\n"
 
 START_POSTGRES = """#!/bin/sh
 set -e
@@ -37,7 +38,8 @@ if psql -qc "INSERT INTO sale VALUES ('$name')" && redis-cli -h cache incr sales
 fi
 """
 LIST_SALES = """#!/bin/sh
-names=$(psql -Atc 'SELECT name FROM sale') && printf 'Content-Type: text/plain\\r\\n\\r\\n%s\\n%s' "$(cat /version)" "$names"
+names=$(psql -Atc 'SELECT name FROM sale') &&
+  printf 'Content-Type: text/plain\\r\\n\\r\\n%s\\n%s' "$(cat /version)" "$names"
 """
 
 
@@ -78,7 +80,8 @@ def all_images() -> dict[str, Image]:
         "ntfy": Image([NTFY], ['ENTRYPOINT ["ntfy"]']),
         "gitea": Image([GITEA, Path("/usr/bin/git")], ["USER 999", "ENV GITEA_WORK_DIR=/data", "VOLUME /data",
                                                        'CMD ["gitea", "web", "--config", "/data/app.ini"]']),
-        "dnsmasq": Image([UNPACKED / "usr/sbin/dnsmasq"], ['ENTRYPOINT ["dnsmasq", "-k", "-u", "root", "-x", "/tmp/pid"]']),
+        "dnsmasq": Image([UNPACKED / "usr/sbin/dnsmasq"],
+                         ['ENTRYPOINT ["dnsmasq", "-k", "-u", "root", "-x", "/tmp/pid"]']),
         "mosquitto": Image([UNPACKED / "usr/sbin/mosquitto"], ['CMD ["mosquitto", "-c", "/config/mosquitto.conf"]']),
         "nginx": Image([UNPACKED / "usr/sbin/nginx"], ['CMD ["nginx", "-e", "stderr", "-c", "/etc/nginx.conf"]']),
         "manager": Image([SYSTEM / "usr/bin/docker"], ['CMD ["sleep", "1000000"]', "STOPSIGNAL SIGKILL"],
@@ -104,9 +107,10 @@ def pack(image: Image, archive: Path) -> None:
             setattr(entry, key, value)
         tar.addfile(entry, io.BytesIO(data))
 
-    files = {"bin/busybox": SYSTEM / "usr/bin/busybox", "etc/passwd": USERS, "etc/group": "root:x:0:\nnogroup:x:65534:\n",
+    files = {"bin/busybox": SYSTEM / "usr/bin/busybox", "etc/passwd": USERS, "etc/group": GROUPS,
              **{f"bin/{each.name}": each for each in image.programs}, **image.files}
-    files |= libraries_of([each for each in [*files.values(), *image.trees] if isinstance(each, Path) and each.is_file()])
+    files |= libraries_of([each for each in [*files.values(), *image.trees]
+                           if isinstance(each, Path) and each.is_file()])
     with tarfile.open(archive, "w", dereference=True) as tar:
         add("data", tarfile.DIRTYPE, uid=999, gid=999)
         add("tmp", tarfile.DIRTYPE, mode=0o1777)

@@ -70,7 +70,8 @@ volumes:
     volumes: [./cache:/var/cache/ntfy]
     networks: [proxy]
 {ON_PROXY}""",
-    "dev/git/data/app.ini": "[database]\nDB_TYPE = sqlite3\n[security]\nINSTALL_LOCK = true\n[server]\nDISABLE_SSH = true\n",
+    "dev/git/data/app.ini": "[database]\nDB_TYPE = sqlite3\n[security]\nINSTALL_LOCK = true\n"
+                            "[server]\nDISABLE_SSH = true\n",
     "dev/git/compose.yaml": f"""name: forge
 services:
   gitea:
@@ -91,7 +92,8 @@ networks:
   default:
     ipam: {{config: [{{subnet: 172.20.0.0/24}}]}}
 """,
-    "mqtt/config/mosquitto.conf": "listener 1883\nallow_anonymous true\nuser root\npersistence true\npersistence_location /data/\n",
+    "mqtt/config/mosquitto.conf": "listener 1883\nallow_anonymous true\nuser root\n"
+                                  "persistence true\npersistence_location /data/\n",
     "mqtt/compose.yaml": f"""services:
   mosquitto:
     image: {REGISTRY}/mosquitto
@@ -163,7 +165,8 @@ def wait_settled(machine: Machine) -> None:
 [ $(grep ' home ' status | grep -o '(lag' | wc -l) = 3 ]""", 4 * PATIENCE_S)
 
 
-def through_proxy(name: str, path: str, body: str | None = None, address: str = ADDRESS, time_s=ATTEMPT_S) -> str | None:
+def through_proxy(name: str, path: str, body: str | None = None, address: str = ADDRESS,
+                  time_s: float = ATTEMPT_S) -> str | None:
     return fetch(http.client.HTTPConnection(address, timeout=time_s), path, body, Host=f"{name}.home")
 
 
@@ -197,8 +200,8 @@ def start_plainly(lab: Lab, machine: Machine) -> float:
     """Starts all side by side, and returns how long they took to serve."""
     began = time.monotonic()
     compose_in(machine, RUNNING[0], "up -d")
-    machine.run("".join(f"(cd {STACKS}/{each}; docker compose --progress quiet up -d) &\n" for each in RUNNING[1:]) + "wait",
-                timeout_s=2 * PATIENCE_S)
+    starts = "".join(f"(cd {STACKS}/{each}; docker compose --progress quiet up -d) &\n" for each in RUNNING[1:])
+    machine.run(starts + "wait", timeout_s=2 * PATIENCE_S)
     wait_serving(lab, machine.address)
     return time.monotonic() - began
 

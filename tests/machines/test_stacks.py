@@ -143,8 +143,9 @@ def test_takeovers_in_a_row_lose_no_commit_and_each_is_told_once(lab, plain, mac
         took_s = time.monotonic() - began
         [told] = [each for each in phone.messages()[before:] if each["title"] == "Quorate: takeover"]
         assert told["message"].startswith(f"Volume home is now on {successor.name}. Its host on {owner.name} has")
-        lab.note(f"| {fault} on {owner.name} | all serve on {successor.name} after {took_s:.1f} s, plain {plain[1]:.1f} s "
-                 f"| told after {told['time'] + 1 - began_at:.0f} s | all {load.check()} commits kept |")
+        lab.note(f"| {fault} on {owner.name} | all serve on {successor.name} after {took_s:.1f} s, "
+                 f"plain {plain[1]:.1f} s | told after {told['time'] + 1 - began_at:.0f} s "
+                 f"| all {load.check()} commits kept |")
         end(owner)
     assert "s3cret-topic" not in "".join(each.peek("journalctl -u quorate; quorate config list") for each in machines)
 
@@ -154,7 +155,8 @@ def test_what_the_user_does_on_the_owner_is_so_on_the_next(lab, machines, load, 
                 "volumes: {data: }")
     compose_in(owner, "added", "up -d")
     add_project(owner, "managed", "volumes: [data:/data]", "volumes: {data: }")
-    owner.run(f"docker exec -w {STACKS}/managed manager docker compose up -d; docker exec managed-app-1 touch /data/first")
+    owner.run(f"docker exec -w {STACKS}/managed manager docker compose up -d")
+    owner.run("docker exec managed-app-1 touch /data/first")
     for name in "changed", "stopped", "removed":
         add_project(owner, name, "restart: always")
         compose_in(owner, name, "up -d")
@@ -199,7 +201,8 @@ def test_a_named_volume_keeps_its_files_whichever_project_names_it(lab, machines
     compose_in(owner, "attic/cloned", "up -d --force-recreate")
     wait_settled(owner)
     successor = move(lab, machines, others_than(owner, machines)[0])
-    wanted = {"heir": "of-given", "borrower": "of-lent", "attic/cloned": "of-cloned", "renamed": "", "merged": "of-merged"}
+    wanted = {"heir": "of-given", "borrower": "of-lent", "attic/cloned": "of-cloned", "renamed": "",
+              "merged": "of-merged"}
     for project, name in wanted.items():
         assert compose_in(successor, project, "exec app sh -c 'cd /data; echo *'").strip() == (name or "*")
         compose_in(successor, project, "down")
@@ -230,10 +233,11 @@ def test_a_typo_and_a_crash_loop_hold_up_nothing_else_and_cause_no_flood(lab, ma
 
 def test_a_standby_that_lacks_something_says_so_and_a_ready_one_takes_over(lab, machines, load, owner):
     for machine in machines:
-        machine.run(f"""mkdir /media/films; echo A=1 >/etc/odd.env; mknod /dev/zigbee c 1 3
+        machine.run("""mkdir /media/films; echo A=1 >/etc/odd.env; mknod /dev/zigbee c 1 3
 tar -C /usr -c bin/busybox | docker import -c 'CMD ["/bin/busybox", "sleep", "1000000"]' - local""")
     owner.put(f"{STACKS}/odd/compose.yaml", """services:
-  app: {image: local, stop_signal: SIGKILL, env_file: /etc/odd.env, devices: [/dev/zigbee], volumes: [/media/films:/films:ro]}
+  app: {image: local, stop_signal: SIGKILL, env_file: /etc/odd.env, devices: [/dev/zigbee],
+        volumes: [/media/films:/films:ro]}
 """)
     compose_in(owner, "odd", "up -d")
     eventually(lambda: projects_of(owner).get("odd") == "running")
@@ -309,13 +313,15 @@ def test_twenty_idle_projects_are_cheap(lab, machines, load, owner):
     seconds = int(os.environ.get("QUORATE_TEST_IDLE_S", "20"))
 
     def used_s(machine):
-        return [int(machine.peek(f"systemctl show -p CPUUsageNSec --value {unit}")) / 1e9 for unit in (UNIT, "quorate", "docker")]
+        return [int(machine.peek(f"systemctl show -p CPUUsageNSec --value {unit}")) / 1e9
+                for unit in (UNIT, "quorate", "docker")]
 
     before = [used_s(each) for each in machines]
     time.sleep(seconds)
     for machine, start in zip(machines, before, strict=True):
         host, node, docker = (100 * (end - begin) / seconds for begin, end in zip(start, used_s(machine), strict=True))
-        lab.note(f"| idle {'owner' if machine == owner else 'standby'} | host {host:.1f}%, node {node:.1f}%, Docker {docker:.1f}% |")
+        role = "owner" if machine == owner else "standby"
+        lab.note(f"| idle {role} | host {host:.1f}%, node {node:.1f}%, Docker {docker:.1f}% |")
 
 
 def test_after_leaving_the_projects_run_without_quorate(lab, machines, load):

@@ -72,7 +72,9 @@ def test_projects_and_events_are_listed(server, open_in):  # noqa: F811
                  "services": [{"name": "db", "state": "running"}, {"name": "web", "state": "exited"}]}]
     page = open_in(owner.name, "application")
     wait_with_reports(page, "document.querySelector('[aria-label=Projects]')", lambda: owner.report(projects=projects))
-    wait_in(page, "[aria-label=Projects] tr", "shop", "3 failures", "It has <b>crashed</b>.", "db running", "web exited")
+    wait_in(page, "[aria-label=Projects] tr", "shop", "3 failures", "It has <b>crashed</b>.", "db running",
+            "web exited")
     page.press("Overview")
-    wait_with_reports(page, f"document.querySelector('[aria-label=Events]')?.innerText.includes('shop of volume {owner.name}')",
+    events = "document.querySelector('[aria-label=Events]')?.innerText"
+    wait_with_reports(page, f"{events}.includes('shop of volume {owner.name}')",
                       lambda: owner.report(projects=projects))

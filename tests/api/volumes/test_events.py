@@ -22,6 +22,10 @@ def run(server, *arguments):
     return quorate(*arguments, status=None, env={"QUORATE_URL": server.url})
 
 
+def events_of(server):
+    return server.get("/v1/events").json()["events"]
+
+
 def take_over(server):
     owner, first_index = new_owner(server, "home"), server.get("/v1/cluster").json()["commit_index"]
     # The leader stores who the owner is.
@@ -30,13 +34,14 @@ def take_over(server):
     owner.release()
     successor.report(mode="standby", host="web2")
     assert successor.take() == DONE
-    return eventually(lambda: successor.report(host="web2") or server.get("/v1/events").json()["events"], poll_s=0.2)[-1]
+    return eventually(lambda: successor.report(host="web2") or events_of(server), poll_s=0.2)[-1]
 
 
 def test_a_receiver_that_hangs_and_fails_gets_the_event_later_and_its_url_is_shown_nowhere(server):
     with Receiver() as receiver:
         receiver.respond = lambda _: Receiver.HANG if not receiver.messages else 503
-        said = run(server, "config", "set", "notify-url", receiver.url.replace("//", "//me:s3cret@") + "/s3cret?token=s3cret")
+        url = receiver.url.replace("//", "//me:s3cret@") + "/s3cret?token=s3cret"
+        said = run(server, "config", "set", "notify-url", url)
         event = take_over(server)
         assert event["kind"] == "takeover" and event["is_pending"]
         receiver.wait(lambda: len(receiver.messages) >= 2)
@@ -51,8 +56,8 @@ def test_a_receiver_that_hangs_and_fails_gets_the_event_later_and_its_url_is_sho
     assert event["message"].startswith("Volume home is now on web2. Its host on web1")
     status = run(server, "status", "--json").stdout
     assert json.loads(status)["events"][-1]["id"] == event["id"] and json.loads(status)["volumes"][0]["name"] == "home"
-    shown = said.stdout + status + server.log() + server.get("/v1/settings").text + (server.folder / "audit").read_text()
-    assert "s3cret" not in shown
+    shown = said.stdout + status + server.log() + server.get("/v1/settings").text
+    assert "s3cret" not in shown + (server.folder / "audit").read_text()
     assert [path.suffix for path in server.folder.rglob("*") if path.is_file() and b"s3cret" in path.read_bytes()
             and path.suffix != ".key"] == []
 
@@ -62,8 +67,7 @@ def test_the_ping_comes_only_while_the_status_passes(server):
         owner = new_owner(server)
         owner.report(application={"state": "unhealthy"})
         assert run(server, "config", "set", "ping-url", receiver.url + "/ping").returncode == 0
-        events = eventually(lambda: owner.report(application={"state": "unhealthy"}) or
-                            server.get("/v1/events").json()["events"], poll_s=0.2)
+        events = eventually(lambda: owner.report(application={"state": "unhealthy"}) or events_of(server), poll_s=0.2)
         assert {each["kind"] for each in events} <= {"application_failing", "standby_lost"} and not receiver.messages
         eventually(lambda: owner.report(application={"state": "running"}) or receiver.messages, poll_s=0.2)
         assert receiver.messages[0].path == "/ping"
