@@ -52,7 +52,7 @@ std::vector<MountedFileSystem> list_mounted() {
   std::vector<MountedFileSystem> all;
   const std::unique_ptr<FILE, int (*)(FILE*)> table(::setmntent("/proc/self/mounts", "re"),
                                                     ::endmntent);
-  std::array<char, 2 * PATH_MAX> texts{};
+  std::array<char, 2UL * PATH_MAX> texts{};
   for (mntent each{};
        table && ::getmntent_r(table.get(), &each, texts.data(), texts.size()) != nullptr;)
     all.push_back({.directory = each.mnt_dir,

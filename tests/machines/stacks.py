@@ -117,7 +117,7 @@ networks:
     image: {REGISTRY}/manager
     container_name: manager
     restart: unless-stopped
-    volumes: [/var/run/docker.sock:/var/run/docker.sock, {STACKS}:{STACKS}]
+    volumes: [/var/run/docker.sock:/var/run/docker.sock, {STACKS}:{STACKS}, ./data:/managed]
 """,
     "archive/compose.yaml": f"""services:
   archive:

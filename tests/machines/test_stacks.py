@@ -209,6 +209,37 @@ def test_a_named_volume_keeps_its_files_whichever_project_names_it(lab, machines
         successor.run(f"rm -r {STACKS}/{project}")
 
 
+def test_no_host_guesses_what_the_user_has_started_in_another_way(lab, machines, load, owner):
+    add_project(owner, "overridden", "volumes: [data:/data]", "volumes: {data: }")
+    owner.put(f"{STACKS}/overridden/prod.yaml", "services: {app: {volumes: [prod:/data]}}\nvolumes: {prod: }\n")
+    compose_in(owner, "overridden", "-f compose.yaml -f prod.yaml up -d", status=None)
+    owner.wait_for("! quorate status >status && grep '3 times in a row.*overridden_prod.*COMPOSE_FILE' status")
+    owner.put(f"{STACKS}/overridden/.env", "COMPOSE_FILE=compose.yaml:prod.yaml\n")
+    wait_settled(owner)
+    assert "overridden_prod" in owner.run("docker inspect -f '{{.Mounts}}' overridden-app-1")
+    add_project(owner, "varied", "volumes: ['${DATA:-./test}:/data']")
+    owner.put(f"{STACKS}/varied/prod.env", "DATA=./real\n")
+    compose_in(owner, "varied", "--env-file prod.env up -d")
+    owner.wait_for("! quorate status >status && grep 'Project varied: .*prod.env' status")
+    owner.run(f"cd {STACKS}; mv overridden elsewhere")
+    add_project(owner, "manager/data")
+    owner.run("docker exec -w /managed manager docker compose -p portained up -d")
+    owner.wait_for("quorate status | grep 'portained in /managed of the container manager is not replicated'")
+    owner.run("docker compose -p portained down")
+    owner.run("quorate volume move home")
+    successor = find_owner(machines)
+    wait_serving(lab)
+    for pattern in "Project varied: .*prod.env", "Project overridden: Its directory has been moved":
+        successor.wait_for(f"! quorate status >status && grep '{pattern}' status")
+    assert "varied" not in successor.run("docker ps -a")
+    successor.run(f"cd {STACKS}; mv varied/prod.env varied/.env; mv elsewhere overridden")
+    wait_settled(successor)
+    assert "varied/real" in successor.run("docker inspect -f '{{.Mounts}}' varied-app-1")
+    for project in "varied", "overridden":
+        compose_in(successor, project, "down")
+        successor.run(f"rm -r {STACKS}/{project}")
+
+
 def test_a_typo_and_a_crash_loop_hold_up_nothing_else_and_cause_no_flood(lab, machines, load, phone, owner):
     before, began = len(phone.messages()), time.monotonic()
     add_project(owner, "changed", "command: [sleeep]")

@@ -55,7 +55,7 @@ Result<std::filesystem::path> find_place(const ProjectDirectory& directory, cons
   if (!record) return fail(record);
   if (const auto of_top = record->top_volumes.find(name);
       of_top != record->top_volumes.end() && directory.relative() != kTopPath) {
-    const std::filesystem::path place = std::filesystem::path(kVolumesDirectory) / of_top->second;
+    std::filesystem::path place = std::filesystem::path(kVolumesDirectory) / of_top->second;
     if (files.status_at(place)) return place;
   }
   const std::filesystem::path by_name = std::filesystem::path(kVolumesByName) / name;

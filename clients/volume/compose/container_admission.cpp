@@ -32,6 +32,7 @@ Result<std::vector<Container>> ContainerAdmission::survey(
   }
   objection_.clear();
   stranger_.clear();
+  doubt_.clear();
   refuse_unfenced(*containers);
   ContainerIds admitted;
   for (const Container& each : *containers) {
@@ -149,7 +150,7 @@ Result<void> ContainerAdmission::tolerate(const Container& container, const Proj
 
 Result<void> ContainerAdmission::admit_mounts(const Container& container,
                                               const ProjectDefinition& definition,
-                                              ServiceRecord& service) const {
+                                              ServiceRecord& service) {
   const std::filesystem::path& top = context_.host.directory;
   for (const ContainerMount& mount : container.mounts) {
     if (mount.is_anonymous()) {
@@ -164,8 +165,14 @@ Result<void> ContainerAdmission::admit_mounts(const Container& container,
     if (!volume) return fail(volume);
     const bool is_own =
         volume->project == container.project || definition.volumes.contains(mount.volume);
-    if (volume->kind == DockerVolume::Kind::ordinary && is_own)
-      return refuse_ordinary_volume(container, mount);
+    if (volume->kind == DockerVolume::Kind::ordinary && is_own) {
+      if (definition.volumes.contains(mount.volume) || !container.is_service())
+        return refuse_ordinary_volume(container, mount);
+      doubt_ = "The Docker volume " + mount.volume + " of the service " + container.service +
+               " is not replicated, since a host passes Compose no -f and no --env-file. Name the "
+               "files in a line `COMPOSE_FILE=A:B` in .env, and put the variables there.";
+      return fail(ErrorCode::precondition_failed, doubt_);
+    }
     if (volume->kind == DockerVolume::Kind::replicated) {
       service.volumes.insert(mount.volume);
       if (!volume->bound_path.empty()) record_bind(volume->bound_path, top, service);

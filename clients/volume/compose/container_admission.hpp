@@ -34,6 +34,8 @@ class ContainerAdmission {
   const std::string& objection() const { return objection_; }
   // Names a service that runs in the directory under another project's name. Usually empty.
   const std::string& stranger() const { return stranger_; }
+  // See ProjectRecord.
+  const std::string& doubt() const { return doubt_; }
   HazardWatch& hazards() { return hazards_; }
 
  private:
@@ -41,7 +43,7 @@ class ContainerAdmission {
                      ProjectRecord& record);
   Result<void> tolerate(const Container& container, const ProjectRecord& record);
   Result<void> admit_mounts(const Container& container, const ProjectDefinition& definition,
-                            ServiceRecord& service) const;
+                            ServiceRecord& service);
   void refuse_unfenced(const std::vector<Container>& containers);
   void take_over_restarts(std::vector<Container>& containers);
 
@@ -52,6 +54,7 @@ class ContainerAdmission {
   ContainerIds killed_strangers_;
   std::string objection_;
   std::string stranger_;
+  std::string doubt_;
   HazardWatch hazards_;
 };
 

@@ -55,8 +55,11 @@ void HazardWatch::look(const std::vector<Container>& containers) {
   std::erase_if(passed_, [&](const std::string& id) {
     return std::ranges::count(containers, id, &Container::id) == 0;
   });
-  job_.start([this, containers, definition = definition_](const BackgroundJob::IsUnwanted&) {
-    return search(containers, definition);
+  // What it finds is tolerated from then on, so it must not see a refused one.
+  std::vector<Container> passed = containers;
+  std::erase_if(passed, [this](const Container& each) { return !passed_.contains(each.id); });
+  job_.start([this, passed, definition = definition_](const BackgroundJob::IsUnwanted&) {
+    return search(passed, definition);
   });
 }
 

@@ -22,7 +22,7 @@ class HazardWatch {
   // Blocks. With `is_takeover`, it refuses nothing, and tolerates this container's hazards from
   // then on. Errors: precondition_failed, with the cure; node_unavailable, if Docker is silent.
   Result<void> admit(const Container& container, bool is_takeover);
-  // Call it about once a second, while all containers are admitted. Does not block.
+  // Call it about once a second. Does not block.
   void look(const std::vector<Container>& containers);
   // The first hazard of the containers or the definition. Usually empty.
   const std::string& problem() const { return problem_; }

@@ -46,7 +46,9 @@ JsonTree image_record_json(const ImageRecord& image) {
 ProjectRecord project_record_in(const JsonTree& json) {
   ProjectRecord record{.name = json_text(json, "name"),
                        .stamp = json_text(json, "stamp"),
-                       .is_proven = json_field(json, "is_proven") != false};
+                       .is_proven = json_field(json, "is_proven") != false,
+                       .doubt = json_text(json, "doubt"),
+                       .inode = static_cast<std::uint64_t>(json_number(json, "inode"))};
   for (const auto& [name, service] : json_field(json, "services").items()) {
     const std::string wish = json_text(service, "wish");
     record.services[name] = {.image = image_record_in(service),
@@ -72,10 +74,9 @@ ProjectRecord project_record_in(const JsonTree& json) {
 }
 
 JsonTree project_record_json(const ProjectRecord& record) {
-  JsonTree json{{"name", record.name},
-                {"stamp", record.stamp},
-                {"is_proven", record.is_proven},
-                {"bound_volumes", record.bound_volumes},
+  JsonTree json{{"name", record.name},           {"stamp", record.stamp},
+                {"is_proven", record.is_proven}, {"doubt", record.doubt},
+                {"inode", record.inode},         {"bound_volumes", record.bound_volumes},
                 {"services", JsonTree::object()}};
   for (const auto& [name, service] : record.services) {
     JsonTree entry = image_record_json(service.image);

@@ -80,6 +80,10 @@ struct ProjectRecord {
   std::string stamp = {};
   // False if it has not started on any host since the user's last change.
   bool is_proven = true;
+  // Why a host would create other containers than the user has. Usually empty.
+  std::string doubt = {};
+  // Of its directory, which tells a moved one from a deleted one. 0 if it is unknown.
+  std::uint64_t inode = 0;
 };
 
 struct VolumeRecord {

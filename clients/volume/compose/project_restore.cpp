@@ -49,8 +49,11 @@ Result<void> ProjectRestore::carry_out(const RestorePlan& plan, const ProjectDir
   }
   if (auto exchanged = plan.exchange_files(top); !exchanged) return exchanged;
   for (const auto& [path, record] : plan.past.projects) {
-    if (auto stored = context_.records.store(path, record); !stored) return stored;
-    spdlog::info("Restored the project {}. Its later files are in {}.", record.name, plan.aside);
+    if (auto stored = context_.records.store(
+            path, record.services.empty() ? std::nullopt : std::optional(record));
+        !stored)
+      return stored;
+    spdlog::info("Restored {}. Its later files are in {}.", path, plan.aside);
   }
   // The plan goes first, since the rest says how far it has come.
   const Result<std::string> removed =

@@ -134,7 +134,10 @@ void ProjectRun::end_job(const Result<void>& result) {
     spdlog::warn("{}", about_project(path_, "Cannot prepare it for a start. " + start_error_));
     activity_.needs_setup = false;
   }
-  if (result && task == Task::starting) spdlog::info("The project {} runs.", survey_.record().name);
+  if (!result || task != Task::starting) return;
+  spdlog::info("The project {} runs.", survey_.record().name);
+  // The host has cured it.
+  if (last_failure_ == last_objection_) last_failure_.clear();
 }
 
 // Works out whether the host has to create the project again.
@@ -149,7 +152,7 @@ void ProjectRun::follow(const ProjectSight& sight) {
   } else if (!sight.objection.empty()) {
     activity_.needs_setup = true;
     is_created_ = false;
-    start_error_ = sight.objection;
+    start_error_ = last_objection_ = sight.objection;
   } else if (sight.was_started_by_user && !sight.has_started_all) {
     activity_.needs_setup = true;
   } else if (sight.is_changed && sight.has_started_all && !is_new_) {
@@ -279,7 +282,7 @@ void ProjectRun::begin_start(const ProjectSight& sight) {
   const Task task = std::exchange(is_created_, false) ? Task::starting : Task::creating;
   const Result<void> valid = task == Task::creating && is_wanted()
                                  ? survey_.prepare_start(supervisor_.failures().count() != 0)
-                                 : survey_.definition().validity();
+                                 : survey_.check_host_may_create();
   begin(task, [this, task, valid, definition = survey_.definition().definition(),
                record = survey_.record()](const ProjectDirectory& directory) {
     // Compose may be missing, whatever the files are.

@@ -74,6 +74,7 @@ class ProjectRun {
   // Why the last start has failed. Empty after one that has succeeded.
   std::string start_error_;
   std::string last_failure_;
+  std::string last_objection_;
   std::string note_;
   // As of the last sight.
   ApplicationReport::State judged_state_ = ApplicationReport::State::starting;

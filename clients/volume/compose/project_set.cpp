@@ -9,6 +9,7 @@
 #include "clients/child/lease_clock.hpp"
 #include "clients/volume/compose/docker_takeover.hpp"
 #include "clients/volume/compose/machine_checks.hpp"
+#include "clients/volume/compose/managed_projects.hpp"
 #include "clients/volume/compose/shared_networks.hpp"
 #include "clients/volume/host/local_application.hpp"
 
@@ -23,7 +24,8 @@ constexpr std::chrono::milliseconds kPreparationPause{20};
 constexpr std::chrono::seconds kMaxReadingDelay{20};
 // After this long without Docker, a container could have started unseen, or cannot be restarted.
 constexpr std::chrono::seconds kMaxDockerSilence{10};
-constexpr std::chrono::minutes kNetworkCheckPause{1};
+// For the projects outside the volume.
+constexpr std::chrono::seconds kOthersCheckPause{10};
 
 bool has_definition_at_top(CopyReader& files) {
   return std::ranges::any_of(kComposeFileNames,
@@ -181,11 +183,13 @@ void ProjectSet::tend_volume() {
       removals != removals_ && create_stored_volumes(context_.host.directory, records_.all(),
                                                      names_of_stored_volumes(files_)))
     removals_ = removals;
-  if (SteadyTime::clock::now() < network_due_) return;
-  network_due_ = SteadyTime::clock::now() + kNetworkCheckPause;
-  const std::string divided = describe_divided_network(records_.all(), context_.host.directory);
-  if (std::exchange(divided_network_, divided) != divided && !divided.empty())
-    spdlog::warn("{}", divided);
+  if (SteadyTime::clock::now() < others_due_) return;
+  others_due_ = SteadyTime::clock::now() + kOthersCheckPause;
+  const std::filesystem::path& top = context_.host.directory;
+  const std::string others =
+      join_problems({describe_unreplicated_project(context_.watch.known(), top),
+                     describe_divided_network(records_.all(), top)});
+  if (std::exchange(of_others_, others) != others && !others.empty()) spdlog::warn("{}", others);
 }
 
 // The containers that it knows stay fenced. So without a successor, they continue.
@@ -259,7 +263,7 @@ void ProjectSet::publish(const DockerNews& news) {
       lacks_top && !summary.projects.empty() && !context_.host.supervision.health_url.empty();
   summary.problem = join_problems(
       {news.problem, prepared_ ? "" : prepared_.error().message, hazard, summary.problem,
-       divided_network_,
+       of_others_,
        ignores_health
            ? "--health checks only a project at the top. Give the services health checks."
            : ""});

@@ -69,8 +69,8 @@ class ProjectSet {
   // All are usually empty.
   std::string foreign_docker_;
   std::string record_problem_;
-  std::string divided_network_;
-  SteadyTime network_due_;
+  std::string of_others_;
+  SteadyTime others_due_;
   ProjectSetStatus next_status_;
   mutable Mutex mutex_;
   // By their paths.

@@ -47,6 +47,7 @@ Result<ProjectSight> ProjectSurvey::look(const HostActivity& host) {
   if (sight.judged.is_unsettled) marks_.reset();
   if (host.has_been_busy) seen_.clear();
   if (!host.is_busy && news.interruptions == host.interruptions) follow_user(host, sight);
+  follow_doubts();
   // A cancelled program must not pass for an invalid definition.
   if (is_unwanted_()) return fail(ErrorCode::shutting_down, "The ownership ends.");
   if (auto stored = store(); !stored) return fail(stored);
@@ -74,7 +75,8 @@ void ProjectSurvey::follow_definition() {
   is_changed_ |= look.is_edited || (record_.is_proven && !record_.stamp.empty() &&
                                     record_.stamp != definition_.stamp());
   if (!definition_.validity()) return;
-  record_.stamp = definition_.stamp();
+  if (std::exchange(record_.stamp, definition_.stamp()) != definition_.stamp())
+    inherited_doubt_.clear();
   admission_.hazards().expect(definition_.definition());
   has_new_needs_ = true;
   marks_.reset();
@@ -124,6 +126,7 @@ Result<void> ProjectSurvey::follow_containers(const HostActivity& host) {
     has_new_needs_ = true;
     if (host.has_been_busy || each.project != record_.name) continue;
     is_changed_ = true;
+    inherited_doubt_.clear();
     proof_.add(each.id, definition_.stamp());
   }
   containers_ = std::move(*surveyed);
@@ -166,6 +169,7 @@ void ProjectSurvey::follow_user(const HostActivity& host, ProjectSight& sight) {
   sight.was_started_by_user =
       std::ranges::count(user_.ended, UserCommand::Kind::starts, &UserCommand::kind) != 0;
   is_changed_ |= sight.was_started_by_user || record_ != former;
+  if (sight.was_started_by_user) inherited_doubt_.clear();
   user_.ended.clear();
   if (!definition.name.empty()) {
     std::erase_if(record_.services, [&](const auto& each) {
@@ -186,6 +190,35 @@ void ProjectSurvey::follow_user(const HostActivity& host, ProjectSight& sight) {
   }
 }
 
+// Another host could do no better.
+void ProjectSurvey::follow_doubts() {
+  record_.doubt = inherited_doubt_;
+  for (const std::string& each : {proof_.problem(), admission_.doubt()}) {
+    if (!each.empty()) record_.doubt = each;
+  }
+  const OrErrno<struct stat> directory = context_.files.status_at(path_);
+  if (directory) record_.inode = directory->st_ino;
+  if (!directory || !record_.doubt.empty()) record_.is_proven = false;
+}
+
+bool ProjectSurvey::is_moved() const {
+  if (record_.inode == 0 || context_.files.status_at(path_)) return false;
+  const OrErrno<struct stat> directory = context_.files.status(record_.inode);
+  return directory && directory->st_nlink != 0 &&
+         std::ranges::none_of(context_.records.all().projects, [this](const auto& each) {
+           return each.first != path_ &&
+                  (each.second.inode == record_.inode || each.second.name == record_.name);
+         });
+}
+
+Result<void> ProjectSurvey::check_host_may_create() const {
+  if (is_moved())
+    return fail(ErrorCode::precondition_failed,
+                "Its directory has been moved. Run `docker compose up -d` there.");
+  if (record_.doubt.empty()) return definition_.validity();
+  return fail(ErrorCode::precondition_failed, record_.doubt);
+}
+
 bool ProjectSurvey::runs_as_defined() const {
   return definition_.validity() &&
          std::ranges::all_of(definition_.definition().services, [this](const auto& each) {
@@ -199,7 +232,7 @@ bool ProjectSurvey::runs_as_defined() const {
 Result<void> ProjectSurvey::prepare_start(bool reloads) {
   if (reloads) definition_.expire();
   follow_definition();
-  if (!definition_.validity()) return definition_.validity();
+  if (auto certain = check_host_may_create(); !certain) return certain;
   choose_name(context_.watch.known_at(path_).containers);
   for (const auto& [name, service] : definition_.definition().services)
     record_.services.try_emplace(name);
@@ -233,8 +266,9 @@ Result<void> ProjectSurvey::store() {
 
 bool ProjectSurvey::is_removed() const {
   const OrErrno<struct stat> directory = context_.files.status_at(path_);
-  return containers_.empty() && ((!directory && directory.error() == ENOENT) ||
-                                 (!record_.is_up() && definition_.stamp().empty()));
+  return containers_.empty() &&
+         ((!directory && directory.error() == ENOENT && !(record_.is_up() && is_moved())) ||
+          (!record_.is_up() && definition_.stamp().empty()));
 }
 
 }  // namespace quorate::volume

@@ -46,8 +46,11 @@ class ProjectSurvey {
 
   Result<ProjectSight> look(const HostActivity& host);
   // Before a start by the host: the services that the definition has gained are to run too. With
-  // `reloads`, it first reads the definition again. Returns why that is invalid.
+  // `reloads`, it first reads the definition again. Returns check_host_may_create().
   Result<void> prepare_start(bool reloads);
+
+  // Fails if its definition is invalid, or if the host would have to guess.
+  Result<void> check_host_may_create() const;
 
   const ProjectRecord& record() const { return record_; }
   const DefinitionWatch& definition() const { return definition_; }
@@ -61,6 +64,9 @@ class ProjectSurvey {
   Result<void> follow_containers(const HostActivity& host);
   void follow_user(const HostActivity& host, ProjectSight& sight);
   bool runs_as_defined() const;
+  void follow_doubts();
+  // Its directory is elsewhere, and no project has been started there.
+  bool is_moved() const;
   Result<void> store();
 
   const ProjectContext& context_;
@@ -85,6 +91,8 @@ class ProjectSurvey {
   bool awaits_proof_ = false;
   // The record's volumes, networks and further images may be outdated.
   bool has_new_needs_ = true;
+  // That of the former owner holds until the user edits or starts the project.
+  std::string inherited_doubt_ = record_.doubt;
   std::string unreplicated_;
   SteadyTime registry_due_;
 };

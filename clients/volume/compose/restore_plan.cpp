@@ -58,14 +58,20 @@ Result<RestorePlan> RestorePlan::make(const std::set<std::string>& projects,
   std::set<std::string> all;
   for (const std::string& path : projects) {
     if (path == kTopPath) return refuse("To restore the project at the top, omit the path.");
-    if (!past.projects.contains(path)) {
+    // One that was elsewhere at that time goes away.
+    const bool goes =
+        present.projects.contains(path) && std::ranges::any_of(projects, [&](const auto& other) {
+          return past.projects.contains(other);
+        });
+    if (!past.projects.contains(path) && !goes) {
       std::string known;
       for (const auto& [other, record] : past.projects)
         known += (known.empty() ? "" : ", ") + other;
       return refuse("At that time, the volume had no project in " + path +
                     ". Its projects were: " + (known.empty() ? "none" : known) + ".");
     }
-    plan.past.projects[path] = past.projects.at(path);
+    plan.past.projects[path] =
+        past.projects.contains(path) ? past.projects.at(path) : ProjectRecord();
     all.merge(paths_of_project(path, past));
     all.merge(paths_of_project(path, present));
   }

@@ -29,7 +29,7 @@ struct RestorePlan {
   // Blocks, and can be repeated. No container of the projects runs.
   Result<void> exchange_files(const ProjectDirectory& top) const;
 
-  // It has only the chosen projects.
+  // It has only the chosen projects. One without services did not exist yet.
   VolumeRecord past = {};
   // What they have of the volume. None is within another.
   std::set<std::string> paths = {};

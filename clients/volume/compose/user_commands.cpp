@@ -56,7 +56,7 @@ std::optional<std::string> path_of_directory(VolumeTree& tree, InodeId directory
   while (directory != kRootInode) {
     const std::optional<FileName> name = tree.name_of(directory);
     if (!name || path.size() > PATH_MAX) return std::nullopt;
-    path = path.empty() ? name->name : name->name + "/" + path;
+    path.insert(0, path.empty() ? name->name : name->name + "/");
     directory = name->directory;
   }
   return path.empty() ? kTopPath : path;

@@ -116,6 +116,7 @@ Result<void> with_view_of_copy(CopyReader& files, const std::filesystem::path& d
     is_done = true;
   });
   const Result<void> mounted = mounting.get();
+  // NOLINTNEXTLINE(bugprone-invalid-enum-default-initialization): libfuse wants no flag.
   fuse_buf buffer{};
   while (mounted && !is_done) {
     pollfd waiting{.fd = device, .events = POLLIN, .revents = 0};

@@ -116,7 +116,10 @@ TEST_CASE("a restore takes all that a project mounts, but nothing that another u
   CHECK(plan->paths == std::set<std::string>{"shop", "shop-files"});
   volume.projects["proxy"] = project_that_mounts({"shop/static"});
   CHECK(!RestorePlan::make({"shop"}, past, volume));
-  CHECK(!RestorePlan::make({"shop", "proxy"}, past, volume));
+  CHECK(!RestorePlan::make({"proxy"}, past, volume));
+  CHECK(RestorePlan::make({"shop", "proxy"}, past, volume)
+            ->past.projects.at("proxy")
+            .services.empty());
   CHECK(RestorePlan::make({"shop", "proxy"}, volume, volume));
 }
 
