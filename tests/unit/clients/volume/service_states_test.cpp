@@ -82,6 +82,18 @@ TEST_CASE("a service that a user stops is down but stays so, also if its exit is
   CHECK(judged.state == JudgedState::exited);
 }
 
+TEST_CASE(
+    "a service that is paused or has not passed its check yet is waited for, and not restarted") {
+  std::vector containers{container_of("web"), container_of("job")};
+  containers[0].health = "starting";
+  const ProjectState starting = JudgedProject(true).after(3'600, containers);
+  CHECK(starting.state == JudgedState::starting);
+  containers[0].is_paused = true;
+  const ProjectState paused = JudgedProject(true).after(3'600, containers);
+  CHECK(paused.problem == "The service web has been paused.");
+  CHECK(starting.failed.size() + paused.failed.size() == 0);
+}
+
 TEST_CASE("only a service that has finished may lack its container, and one service must run") {
   CHECK(JudgedProject().after(1, {container_of("web")}).problem ==
         "The service job has no container.");
