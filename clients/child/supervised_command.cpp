@@ -13,7 +13,9 @@ void warn_of_kill(std::chrono::milliseconds stop_timeout) {
                std::chrono::duration<double>(stop_timeout).count());
 }
 
-Result<void> SupervisedCommand::start(CommandOptions options, ClusterQuestions cluster) {
+Result<void> SupervisedCommand::start(CommandOptions options, ClusterQuestions cluster,
+                                      FailureStreak failures) {
+  supervisor_ = Supervisor(supervision_.restarts, failures);
   options_ = std::move(options);
   cluster_ = std::move(cluster);
   return run();

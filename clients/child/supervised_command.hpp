@@ -37,13 +37,12 @@ void warn_of_kill(std::chrono::milliseconds stop_timeout);
 class SupervisedCommand {
  public:
   // `exits` outlives it, or is null.
-  explicit SupervisedCommand(Supervision supervision = {}, FailureStreak failures = {},
-                             ExitLog* exits = nullptr)
-      : supervision_(std::move(supervision)),
-        supervisor_(supervision_.restarts, failures),
-        exits_(exits) {}
+  explicit SupervisedCommand(Supervision supervision = {}, ExitLog* exits = nullptr)
+      : supervision_(std::move(supervision)), supervisor_(supervision_.restarts), exits_(exits) {}
 
-  Result<void> start(CommandOptions options, ClusterQuestions cluster = {});
+  // `failures` are those of earlier ownerships that still count.
+  Result<void> start(CommandOptions options, ClusterQuestions cluster = {},
+                     FailureStreak failures = {});
   // As LeasedCommand::poll(), but it returns no exit code while the command is to start again.
   Result<std::optional<int>> poll();
   // The next poll() asks the command to end.

@@ -106,7 +106,7 @@ class Supervisor {
   bool should_yield(const Observation& seen) const;
   Decision give_up(Decision last);
 
-  const bool restarts_;
+  bool restarts_;
   State state_ = State::starting;
   FailureStreak failures_;
   // The user has changed it, and it has not worked for long since.

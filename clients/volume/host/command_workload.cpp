@@ -14,7 +14,7 @@ Result<void> CommandWorkload::start(WorkloadSurroundings surroundings) {
                          .stop = {.signal = host_.supervision.stop_signal, .time = stop_timeout()},
                          .fuse_device = surroundings.fuse_device,
                          .directory = host_.working_directory},
-                        surroundings.cluster);
+                        surroundings.cluster, state_.failures);
 }
 
 Result<std::optional<int>> CommandWorkload::poll() {

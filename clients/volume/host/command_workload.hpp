@@ -11,7 +11,7 @@ class CommandWorkload : public Workload {
  public:
   // Both outlive it, and the state gets the command's failures.
   CommandWorkload(const HostOptions& host, HostState& state)
-      : host_(host), state_(state), command_(host.supervision, state.failures, &state.exits) {}
+      : host_(host), state_(state), command_(host.supervision, &state.exits) {}
 
   void reap_others() override { command_.process().reap_others(); }
   Result<void> start(WorkloadSurroundings surroundings) override;
