@@ -308,7 +308,7 @@ get_stack_programs() {
 
 get_ntfy() { micromamba create --yes --no-deps --prefix "$1/root" --channel conda-forge "ntfy=$NTFY"; }
 
-# Those of tests/machines/stack_images.py. Only conda-forge has Gitea and ntfy.
+# Those of the images for a server of projects. Only conda-forge has Gitea and ntfy.
 install_stack_programs() {
   install_postgres
   install_tool stack_programs "$(debian_version)" get_stack_programs

@@ -1,4 +1,4 @@
-// The first cases are the rows of the table in docs/operating/restarts.md.
+// The first cases are the rows of the manual's table on restarts and health.
 #include "clients/child/supervisor.hpp"
 
 #include <doctest/doctest.h>
@@ -171,7 +171,7 @@ TEST_CASE("a request during a pause ends it with success") {
   CHECK((end.action == Act::end && end.exit_code == 0));
 }
 
-// The next cases are the rows of the table "When the volume moves" in docs/reference/compose.md.
+// The next cases are the rows of the table "When the volume moves" in the manual.
 TEST_CASE("a project that crashes never moves sound ones") {
   const Observation crash{
       .condition = Seen::ended, .others_work = true, .successors = kFreshStandby};
