@@ -100,10 +100,10 @@ TEST_CASE("a volume of the project at the top is remembered until its key has an
   VolumeRecord record;
   record.put(kTopPath,
              {.name = "wiki", .bound_volumes = {{"wiki_db", "db"}, {"wiki_files", "files"}}});
-  record.put(kTopPath, {.name = "docs", .bound_volumes = {{"docs_files", "files"}}});
+  record.put(kTopPath, {.name = "blog", .bound_volumes = {{"blog_files", "files"}}});
   record.projects.clear();
   CHECK(VolumeRecord::parse(record.text())->top_volumes ==
-        std::map<std::string, std::string>{{"wiki_db", "db"}, {"docs_files", "files"}});
+        std::map<std::string, std::string>{{"wiki_db", "db"}, {"blog_files", "files"}});
 }
 
 TEST_CASE("a restore takes all that a project mounts, but nothing that another uses") {
