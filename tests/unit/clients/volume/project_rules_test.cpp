@@ -85,6 +85,46 @@ TEST_CASE("the volume is as bad as its worst project, but a stopped one counts o
   CHECK(summarize_projects({running, failed}).problem == "Project c: No.");
 }
 
+TEST_CASE("a project with an invalid definition that runs is left running, with Compose's error") {
+  using std::chrono::seconds;
+  child::Supervisor supervisor(true);
+  for (seconds now(0); now < seconds(600); ++now) {
+    const child::Observation seen{.condition = child::Observation::Condition::working,
+                                  .is_changed = now == seconds(5)};
+    REQUIRE(supervisor.step(now, seen).action == child::Decision::Action::none);
+  }
+  const ProjectsSummary summary =
+      summarize_projects({{.listed = {.path = "a", .problem = "yaml: line 3"},
+                           .state = ApplicationReport::State::running,
+                           .failures = supervisor.failures()}});
+  CHECK(summary.report.state == ApplicationReport::State::running);
+  CHECK(summary.report.failures == 0);
+  CHECK(summary.problem == "Project a: yaml: line 3");
+}
+
+TEST_CASE("an invalid definition at a start fails, and is tried again, at once after an edit") {
+  using Step = child::Decision::Action;
+  child::Supervisor supervisor(true);
+  child::Observation seen{.condition = child::Observation::Condition::unstartable, .exit_code = 1};
+  const std::chrono::minutes now(100);
+  CHECK(supervisor.step(now, seen).action == Step::pause);
+  CHECK(supervisor.step(now, seen).action == Step::none);
+  const ProjectsSummary summary =
+      summarize_projects({{.listed = {.path = "a", .problem = "yaml: line 3"},
+                           .state = ApplicationReport::State::exited,
+                           .failures = supervisor.failures()}});
+  CHECK(summary.report.state == ApplicationReport::State::exited);
+  CHECK(summary.report.failures == 1);
+  CHECK(summary.problem == "Project a: yaml: line 3");
+  SUBCASE("after the pause") {
+    CHECK(supervisor.step(now + std::chrono::minutes(1), seen).action == Step::start);
+  }
+  SUBCASE("after an edit") {
+    seen.is_changed = true;
+    CHECK(supervisor.step(now, seen).action == Step::start);
+  }
+}
+
 TEST_CASE("the record of release 1.0 is the project at the top, and any record reads back equal") {
   Result<VolumeRecord> record = VolumeRecord::parse(
       R"({"format": 1, "name": "wiki", "services": {"web": {"image": "wiki", "digest": "wiki@1"}}})");
