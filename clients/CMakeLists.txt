@@ -2,7 +2,8 @@ file(GLOB_RECURSE SOURCES CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR}
      mount/*.cpp volume/*.cpp)
 add_library(quorate_clients STATIC ${SOURCES})
 target_link_libraries(quorate_clients PUBLIC quorate_common quorate_config
-                      PRIVATE Boost::url CLI11::CLI11 PkgConfig::FUSE PkgConfig::LIBEDIT SQLiteCpp SQLite::SQLite3)
+                      PRIVATE Boost::url CLI11::CLI11 PkgConfig::FUSE PkgConfig::LIBEDIT PkgConfig::MNL SQLiteCpp
+                              SQLite::SQLite3)
 compile_together(quorate_clients WARM ".*" "volume"
                  COLD "cli/(commands|migrations|status)|cpp/client_command|mount/mount_command" "volume/(cli|copy)"
                       "volume/(address|compose|service)")

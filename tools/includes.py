@@ -25,7 +25,7 @@ LAYERS = {
 COMPOSITION_ROOT = ("server/main.cpp", "server/cli/")
 # In these two, each includes only those after it.
 VOLUME_ROOMS = tuple(f"clients/volume/{room}/" for room in (
-    "cli", "service", "compose", "host", "relay", "address", "copy", "kernel", "sync", "tree", "link"))
+    "cli", "service", "compose", "host", "gate", "relay", "address", "copy", "kernel", "sync", "tree", "link"))
 PAGE_ROOMS = tuple(f"engines/sqlite/pages/{room}/" for room in (
     "draft", "copy", "state", "history", "checks", "files", "layout"))
 # Rooms, each with those that it must not include. Here, a directory stands for its subdirectories too.

@@ -65,6 +65,7 @@ need_module(libcjose-dev CJOSE cjose)
 need_module(libexpat1-dev EXPAT expat)
 need_module(libedit-dev LIBEDIT libedit)
 need_module(libfuse3-dev FUSE fuse3>=3.12)
+need_module(libmnl-dev MNL libmnl)
 need_module(libpq-dev LIBPQ libpq)
 
 # What one thread allocates another one frees here, which tcmalloc does better than the C library (decision 0012).

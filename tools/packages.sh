@@ -18,7 +18,7 @@ readonly BUILD_PACKAGES=(
   "libboost$BOOST-dev" "libboost-url$BOOST-dev" libsqlitecpp-dev libsqlite3-dev nlohmann-json3-dev libspdlog-dev libfmt-dev
   libcli11-dev libtomlplusplus-dev libxxhash-dev libzstd-dev libgoogle-perftools-dev libcurl4-gnutls-dev libsodium-dev
   libcjose-dev libjansson-dev zlib1g-dev libssl-dev libedit-dev libpq-dev libre2-dev libexpat1-dev libfuse3-dev doctest-dev
-  ca-certificates
+  libmnl-dev ca-certificates
 )
 # What the tests need on top of that.
 readonly TEST_PACKAGES=(
