@@ -84,6 +84,8 @@ enum class VolumeRule : std::uint8_t {
   mirror_before_ticket,
   // and before any later change.
   mirror_before_change,
+  // They are also there before a call waits for a commit.
+  mirror_before_wait,
   // So is a new header that has no commit yet.
   mirror_wal_header,
   // So is a commit that was never published, once another handle opens the WAL,

@@ -24,6 +24,8 @@ struct HostOptions {
   // The workload's share of StoredOptions::essentials.
   std::vector<std::string> workload_essentials = {};
   SyncMode sync = SyncMode::commit;
+  // The workload's HeldOutput excuses calls that would wait by `sync`.
+  bool holds_packets = false;
   RelayOptions relay = {};
   std::vector<std::string> local_patterns = {};
   // Empty to mount only.

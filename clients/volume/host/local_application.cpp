@@ -10,6 +10,7 @@
 #include "clients/volume/copy/mode_without_acl.hpp"
 #include "clients/volume/host/volume_opening.hpp"
 #include "clients/volume/kernel/outdated_files.hpp"
+#include "clients/volume/kernel/request_caller.hpp"
 #include "clients/volume/tree/change_outbox.hpp"
 #include "clients/volume/tree/running_user.hpp"
 
@@ -104,6 +105,39 @@ void LocalApplication::announce(const std::string& status) {
   }
 }
 
+CallerHooks LocalApplication::caller_hooks(VolumeTree& tree) {
+  if (workload_ == nullptr) return {};
+  CallerHooks hooks{.before_reading = std::bind_front(&Workload::prepare_reading, workload_)};
+  if (HeldOutput* const output = held_output()) {
+    hooks.mode = [output] {
+      RequestCaller& caller = request_caller();
+      if (!caller.mode) caller.mode = output->mode_of(caller.thread);
+      return *caller.mode;
+    };
+    hooks.before_socket = [output, &tree](InodeId directory) {
+      output->prepare_socket(
+          (std::filesystem::path("/") / path_in_tree(tree, directory)).lexically_normal());
+    };
+  }
+  return hooks;
+}
+
+PassedFiles::AskForBypass LocalApplication::bypass_rule() {
+  if (HeldOutput* const output = held_output())
+    return [output](pid_t thread) {
+      return BypassPermit{.claim = output->claim_bypass(thread), .obstacle = "has to wait"};
+    };
+  if (options_.sync != SyncMode::response) return nullptr;
+  if (workload_ == nullptr) {
+    spdlog::info("Each WAL is written through FUSE, since this host has no command.");
+    return nullptr;
+  }
+  return [this](pid_t thread) {
+    return BypassPermit{.claim = workload_->contains(thread) ? std::make_shared<bool>() : nullptr,
+                        .obstacle = "is not part of the application"};
+  };
+}
+
 Result<void> LocalApplication::start(VolumeTree& tree, Shipper& shipper, ResponseGate gate,
                                      std::function<std::chrono::milliseconds()> time_left) {
   if (auto empty = check_hides_no_files(options_.directory); !empty) return empty;
@@ -116,9 +150,7 @@ Result<void> LocalApplication::start(VolumeTree& tree, Shipper& shipper, Respons
   if (options_.floating_address) {
     if (auto added = address_.start(*options_.floating_address, lease_left); !added) return added;
   }
-  VolumeCalls::BeforeReading before_reading;
-  if (workload_ != nullptr) before_reading = std::bind_front(&Workload::prepare_reading, workload_);
-  calls_.emplace(tree, shipper, options_.sync, std::move(before_reading));
+  calls_.emplace(tree, shipper, options_.sync, caller_hooks(tree));
   gate.follow(calls_->mirrors());
   if (!options_.relay.ports.empty()) {
     Result<std::unique_ptr<ResponseRelay>> relay = start_relay(options_.relay, gate);
@@ -126,13 +158,8 @@ Result<void> LocalApplication::start(VolumeTree& tree, Shipper& shipper, Respons
     const MutexLock lock(relay_mutex_);
     relay_ = std::move(*relay);
   }
-  PassedFiles::IsFenced is_fenced;
-  if (options_.sync == SyncMode::response && workload_ != nullptr) {
-    is_fenced = std::bind_front(&Workload::contains, workload_);
-  } else if (options_.sync == SyncMode::response) {
-    spdlog::info("Each WAL is written through FUSE, since this host has no command.");
-  }
-  if (auto mounted = mount_.start(options_.directory, *calls_, is_fenced); !mounted) return mounted;
+  if (auto mounted = mount_.start(options_.directory, *calls_, bypass_rule()); !mounted)
+    return mounted;
   is_mounted_ = true;
   if (auto started = helper_.start(options_.directory); !started) return started;
   mappings_.emplace(*calls_, helper_);
@@ -147,6 +174,7 @@ Result<void> LocalApplication::start(VolumeTree& tree, Shipper& shipper, Respons
            lease_left().count() > 0;
   };
   return workload_->start({.tree = &tree,
+                           .gate = &gate,
                            .lease_left = lease_left,
                            .cluster = {.can_work = can_work, .find_successors = find_successors_},
                            .fuse_device = mount_.device(),
@@ -181,6 +209,7 @@ Result<std::optional<int>> LocalApplication::poll() {
 }
 
 void LocalApplication::note_commit() {
+  if (const HeldOutput* const output = held_output()) output->note_commit();
   const MutexLock lock(relay_mutex_);
   if (relay_ != nullptr) relay_->wake();
 }
@@ -206,6 +235,7 @@ Result<void> LocalApplication::write_back() {
 }
 
 bool LocalApplication::has_responses() {
+  if (const HeldOutput* const output = held_output()) return output->has_responses();
   const MutexLock lock(relay_mutex_);
   return relay_ != nullptr && relay_->has_responses();
 }

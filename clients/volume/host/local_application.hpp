@@ -69,6 +69,9 @@ class LocalApplication final : public HostedApplication {
   void prepare_restart() const { ::setrlimit(RLIMIT_NOFILE, &open_files_); }
 
  private:
+  HeldOutput* held_output() { return workload_ != nullptr ? workload_->held_output() : nullptr; }
+  CallerHooks caller_hooks(VolumeTree& tree);
+  PassedFiles::AskForBypass bypass_rule();
   void watch_relay() EXCLUDES(relay_mutex_);
 
   const HostOptions& options_;

@@ -18,7 +18,7 @@ std::vector<std::string> essentials_of(const HostOptions& host) {
   std::vector<std::string> all = host.workload_essentials;
   // Compose names a project after it, and its containers bind it.
   if (host.gather) all.push_back("the directory " + host.directory.string());
-  if (host.sync != SyncMode::commit)
+  if (host.sync != SyncMode::commit || host.holds_packets)
     all.emplace_back(host.sync == SyncMode::fsync ? "--sync fsync" : "--sync response");
   for (const RelayedPort& port : host.relay.ports)
     all.push_back("a --port for " + std::to_string(port.public_port));

@@ -12,6 +12,8 @@
 #include <string>
 
 #include "clients/child/supervised_command.hpp"
+#include "clients/volume/host/held_output.hpp"
+#include "clients/volume/relay/response_gate.hpp"
 #include "clients/volume/sync/follower.hpp"
 #include "protocol/reports/application_report.hpp"
 
@@ -21,6 +23,8 @@ namespace quorate::volume {
 struct WorkloadSurroundings {
   // It outlives the workload.
   VolumeTree* tree = nullptr;
+  // Valid during start().
+  const ResponseGate* gate = nullptr;
   // Nothing of the workload may run after this time, until it grows again.
   std::function<std::chrono::milliseconds()> lease_left;
   child::ClusterQuestions cluster;
@@ -44,6 +48,8 @@ class Workload {
   virtual Result<void> start(WorkloadSurroundings surroundings) = 0;
   // See VolumeCalls::BeforeReading. It may come before start().
   virtual void prepare_reading(InodeId /*inode*/, pid_t /*thread*/) {}
+  // Null unless it has one. That holds from stand_by() on, and any thread may ask.
+  virtual HeldOutput* held_output() { return nullptr; }
   // As those of HostedApplication.
   virtual Result<std::optional<int>> poll() = 0;
   virtual bool gives_up() const = 0;

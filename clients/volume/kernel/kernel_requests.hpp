@@ -4,6 +4,7 @@
 
 #include "clients/fuse/libfuse.hpp"
 #include "clients/volume/kernel/passed_files.hpp"
+#include "clients/volume/kernel/request_caller.hpp"
 
 namespace quorate::volume {
 
@@ -22,6 +23,7 @@ inline PassedFiles& passed_files_of(fuse_req_t request) {
 }
 
 inline VolumeCalls& calls_of(fuse_req_t request) {
+  request_caller() = {.thread = fuse_req_ctx(request)->pid};
   return passed_files_of(request).calls();
 }
 

@@ -53,30 +53,31 @@ InodeId PassedFiles::sibling_of(const FileName& name, std::string_view suffix,
   return status ? status->st_ino : 0;
 }
 
-bool PassedFiles::may_bypass(const FileHandle& handle, const FileName& name, std::uint32_t thread) {
+std::shared_ptr<void> PassedFiles::claim_bypass(const FileHandle& handle, const FileName& name,
+                                                std::uint32_t thread) {
   const InodeId database =
       handle.use.reads_and_writes ? sibling_of(name, format::kWalSuffix, "") : 0;
-  if (database == 0) return false;
-  const bool is_fenced = is_fenced_(static_cast<pid_t>(thread));
-  if (is_fenced && holds_shared_lock(thread, format::database_of_wal(name.name), database))
-    return true;
+  if (database == 0) return nullptr;
+  BypassPermit permit = ask_for_bypass_(static_cast<pid_t>(thread));
+  if (permit.claim && holds_shared_lock(thread, format::database_of_wal(name.name), database))
+    return std::move(permit.claim);
   const MutexLock lock(mutex_);
-  report(handle.inode, is_fenced
-                           ? "one program does not share its index. Others may bypass it"
-                           : "one program is not part of the application. Others may bypass it");
-  return false;
+  report(handle.inode, fmt::format("one program {}. Others may bypass it",
+                                   permit.claim ? "does not share its index" : permit.obstacle));
+  return nullptr;
 }
 
 FileRoute PassedFiles::open(FileHandle& handle, std::uint32_t thread) {
   if (!is_wanted()) return {};
   const FileName name = calls_.tree().name_of(handle.inode).value_or(FileName{});
-  const bool bypasses = may_bypass(handle, name, thread);
+  const std::shared_ptr<void> claim = claim_bypass(handle, name, thread);
+  const bool bypasses = claim != nullptr;
   const std::optional<Passed> file = join(handle.inode, name, bypasses);
   if (const InodeId wal = sibling_of(name, format::kWalIndexSuffix, format::kWalSuffix))
     calls_.mirrors().set_index(wal, reader_of(handle.inode));
   if (!file) return {};
-  handle.bypasses = file->is_wal && bypasses;
-  if (handle.bypasses) {
+  if (file->is_wal && bypasses) {
+    handle.bypass_claim = claim;
     calls_.mirrors().follow(
         handle.inode, reader_of(handle.inode),
         reader_of(sibling_of(name, format::kWalSuffix, format::kWalIndexSuffix)));
@@ -137,7 +138,7 @@ void PassedFiles::report(InodeId file, const std::string& obstacle) {
 
 void PassedFiles::release(const FileHandle& handle) {
   if (!is_wanted()) return;
-  if (handle.bypasses) calls_.mirrors().unfollow(handle.inode);
+  if (handle.bypass_claim) calls_.mirrors().unfollow(handle.inode);
   const MutexLock lock(mutex_);
   const auto found = files_.find(handle.inode);
   if (found != files_.end() && --found->second.handles == 0) files_.erase(found);

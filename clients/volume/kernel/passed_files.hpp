@@ -30,18 +30,26 @@ struct FileRoute {
   bool is_served = false;
 };
 
+struct BypassPermit {
+  // Null for a refusal. The handle keeps it for as long as it bypasses FUSE.
+  std::shared_ptr<void> claim = {};
+  // For a refusal: a clause such as "has to wait".
+  const char* obstacle = "";
+};
+
 class PassedFiles {
  public:
-  // Whether a thread ends with the ownership. Any other could go on committing without an error.
-  using IsFenced = std::function<bool(pid_t thread)>;
+  // Whether a thread may bypass FUSE. It must end with the ownership, or it could go on committing
+  // without an error.
+  using AskForBypass = std::function<BypassPermit(pid_t thread)>;
 
-  // If `is_fenced` is null, no file is passed.
-  PassedFiles(VolumeCalls& calls, IsFenced is_fenced)
-      : calls_(calls), is_fenced_(std::move(is_fenced)) {}
+  // If `ask_for_bypass` is null, no file is passed.
+  PassedFiles(VolumeCalls& calls, AskForBypass ask_for_bypass)
+      : calls_(calls), ask_for_bypass_(std::move(ask_for_bypass)) {}
   // The descriptor of /dev/fuse, before the first request.
   void set_device(int device) { device_ = device; }
   VolumeCalls& calls() { return calls_; }
-  bool is_wanted() const { return is_fenced_ != nullptr; }
+  bool is_wanted() const { return ask_for_bypass_ != nullptr; }
 
   // These two come right after VolumeCalls::open(), and before its release().
   FileRoute open(FileHandle& handle, std::uint32_t thread) EXCLUDES(mutex_);
@@ -74,7 +82,9 @@ class PassedFiles {
 
   // Returns 0 if there is none.
   InodeId sibling_of(const FileName& name, std::string_view suffix, std::string_view other_suffix);
-  bool may_bypass(const FileHandle& handle, const FileName& name, std::uint32_t thread);
+  // Returns null unless the handle may bypass FUSE.
+  std::shared_ptr<void> claim_bypass(const FileHandle& handle, const FileName& name,
+                                     std::uint32_t thread);
   std::optional<Passed> join(InodeId inode, const FileName& name, bool may_begin) EXCLUDES(mutex_);
   std::string obstacle_for_wal(InodeId inode, const FileName& name) REQUIRES(mutex_);
   // Without an obstacle, it bypasses FUSE.
@@ -83,7 +93,7 @@ class PassedFiles {
   void catch_up_regularly(const std::stop_token& stop);
 
   VolumeCalls& calls_;
-  const IsFenced is_fenced_;
+  const AskForBypass ask_for_bypass_;
   int device_ = -1;
   Mutex mutex_;
   std::map<InodeId, Passed> files_ GUARDED_BY(mutex_);

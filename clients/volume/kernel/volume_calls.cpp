@@ -23,9 +23,11 @@ bool only_repeats_owner(VolumeTree& tree, InodeId inode, const StatusChange& cha
 
 template <typename Value>
 OrErrno<Value> VolumeCalls::settle(OrErrno<Value> outcome, bool must_wait) {
-  if (outcome && must_wait && mode_ != SyncMode::response && !shipper_.wait_for_all())
+  if (!outcome || !must_wait || callers_mode() == SyncMode::response) return outcome;
+  // An fsync changes nothing, and may be that of a WAL that bypasses FUSE.
+  if (obeys(VolumeRule::mirror_before_wait) && !mirrors_.catch_up())
     return std::unexpected(kNeverCommitted);
-  return outcome;
+  return shipper_.wait_for_all() ? std::move(outcome) : std::unexpected(kNeverCommitted);
 }
 
 bool VolumeCalls::catch_up() {
@@ -36,8 +38,9 @@ bool VolumeCalls::applies(VolumeRule rule) const {
   using enum VolumeRule;
   const bool is_of_any_file =
       rule == wait_at_close || rule == wait_at_truncate || rule == wait_at_names;
-  if (mode_ == SyncMode::fsync) return obeys(rule) && !is_of_any_file;
-  return obeys(rule) && mode_ == SyncMode::commit && (is_of_any_file || rule == wait_at_fsync);
+  const SyncMode mode = callers_mode();
+  if (mode == SyncMode::fsync) return obeys(rule) && !is_of_any_file;
+  return obeys(rule) && mode == SyncMode::commit && (is_of_any_file || rule == wait_at_fsync);
 }
 
 // A file without names may still have one in the cluster.
@@ -166,6 +169,7 @@ OrErrno<struct stat> VolumeCalls::create_to_open(InodeId directory, std::string_
 
 OrErrno<struct stat> VolumeCalls::create(InodeId directory, std::string_view name,
                                          const NewInode& wanted) {
+  if (S_ISSOCK(wanted.mode) && hooks_.before_socket) hooks_.before_socket(directory);
   const OrErrno<struct stat> made = create_to_open(directory, name, wanted);
   return settle(made, made && is_due(VolumeRule::wait_at_names, made->st_ino));
 }

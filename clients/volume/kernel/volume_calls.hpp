@@ -32,8 +32,8 @@ struct FileHandle {
   // It has created or changed the file.
   std::atomic<bool> has_changed = false;
   std::uint64_t earlier_write_backs = 0;
-  // It is SQLite's handle of a WAL, and its writes do not arrive. See PassedFiles.
-  bool bypasses = false;
+  // Set if it is SQLite's handle of a WAL, and its writes do not arrive. See PassedFiles.
+  std::shared_ptr<void> bypass_claim = {};
 };
 
 // As lseek() with SEEK_DATA or SEEK_HOLE.
@@ -43,26 +43,32 @@ inline OrErrno<std::uint64_t> seek_without_holes(std::uint64_t size, std::uint64
   return whence == SEEK_DATA ? offset : size;
 }
 
+// Each may be null. The calling thread waits meanwhile.
+struct CallerHooks {
+  // For a file that is opened only to read.
+  std::function<void(InodeId inode, pid_t thread)> before_reading = {};
+  // May lower the SyncMode for the present call. It is asked only if that would wait.
+  std::function<SyncMode()> mode = {};
+  std::function<void(InodeId directory)> before_socket = {};
+};
+
 class VolumeCalls {
  public:
-  // Gets the file and the id of a thread that opens it only to read. That waits meanwhile.
-  using BeforeReading = std::function<void(InodeId inode, pid_t thread)>;
-
-  VolumeCalls(VolumeTree& tree, Shipper& shipper, SyncMode mode,
-              BeforeReading before_reading = nullptr)
+  VolumeCalls(VolumeTree& tree, Shipper& shipper, SyncMode mode, CallerHooks hooks = {})
       : tree_(tree),
         shipper_(shipper),
         mode_(mode),
-        before_reading_(std::move(before_reading)),
+        hooks_(std::move(hooks)),
         sqlite_(tree),
         mirrors_(tree, sqlite_) {}
 
   void prepare_reading(InodeId inode, pid_t thread) const {
-    if (before_reading_) before_reading_(inode, thread);
+    if (hooks_.before_reading) hooks_.before_reading(inode, thread);
   }
 
   VolumeTree& tree() { return tree_; }
   WalMirrors& mirrors() { return mirrors_; }
+  // That of a caller who waits the most.
   SyncMode mode() const { return mode_; }
 
   // The tree is no longer the volume's, so the kernel gets nothing more to cache.
@@ -107,6 +113,7 @@ class VolumeCalls {
   OrErrno<Value> settle(OrErrno<Value> outcome, bool must_wait);
   // Must precede each change. See WalMirrors.
   [[nodiscard]] bool catch_up();
+  SyncMode callers_mode() const { return hooks_.mode ? hooks_.mode() : mode_; }
   bool applies(VolumeRule rule) const;
   bool is_due(VolumeRule rule, InodeId inode);
   bool only_orders_writes(InodeId inode, std::uint32_t thread) EXCLUDES(mutex_);
@@ -115,7 +122,7 @@ class VolumeCalls {
   VolumeTree& tree_;
   Shipper& shipper_;
   const SyncMode mode_;
-  const BeforeReading before_reading_;
+  const CallerHooks hooks_;
   SqliteCommits sqlite_;
   WalMirrors mirrors_;
   // The kernel writes a mapping back through any handle of its file, so these count for all.

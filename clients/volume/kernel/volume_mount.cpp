@@ -28,8 +28,8 @@ Result<std::filesystem::path> VolumeMount::prepare(const std::filesystem::path& 
 }
 
 Result<void> VolumeMount::start(const std::filesystem::path& directory, VolumeCalls& calls,
-                                PassedFiles::IsFenced is_fenced) {
-  passed_.emplace(calls, std::move(is_fenced));
+                                PassedFiles::AskForBypass ask_for_bypass) {
+  passed_.emplace(calls, std::move(ask_for_bypass));
   fuse_lowlevel_ops operations{};
   operations.init = choose_kernel_features;
   add_name_requests(operations);

@@ -23,7 +23,7 @@ class VolumeMount {
 
   // Replaces a dead mount. This object and `calls` must live as long as the process.
   Result<void> start(const std::filesystem::path& directory, VolumeCalls& calls,
-                     PassedFiles::IsFenced is_fenced);
+                     PassedFiles::AskForBypass ask_for_bypass);
   // The descriptor of /dev/fuse. While any process has a copy, held calls stay held.
   int device() const { return session_.device(); }
   // See FuseSession::has_ended().

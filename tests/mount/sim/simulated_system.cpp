@@ -173,6 +173,10 @@ void violate(const std::string& what) {
 
 Process::Process() : executor_(scheduler(), kNoOffset) {}
 
+const void* running_thread() {
+  return &running_fiber();
+}
+
 Process& Process::current() {
   return *running_fiber().process;
 }

@@ -31,6 +31,9 @@ void sleep_us(std::int64_t time_us);
 // Returns false if the condition has not come true in time.
 bool poll_until(const std::function<bool()>& condition, std::int64_t limit_us);
 
+// Differs for each thread, unlike std::this_thread::get_id().
+const void* running_thread();
+
 void trace(const std::string& text);
 // Ends the program with the exit code 1.
 [[noreturn]] void violate(const std::string& what);

@@ -16,7 +16,11 @@ Result<void> Application::start(VolumeTree& tree, Shipper& shipper, ResponseGate
                                 std::function<std::chrono::milliseconds()> time_left) {
   announce("The command starts.");
   start_ = ++stage_.starts;
-  calls_.emplace(tree, shipper, stage_.plan.sync);
+  if (stage_.plan.mixes_modes) {
+    calls_.emplace(tree, shipper, SyncMode::commit, CallerHooks{.mode = [this] { return mode(); }});
+  } else {
+    calls_.emplace(tree, shipper, stage_.plan.sync);
+  }
   gate_.emplace(gate).follow(calls_->mirrors());
   time_left_ = std::move(time_left);
   Process::current().spawn([this, epoch = shipper.state().epoch] { begin(epoch); });
@@ -44,10 +48,17 @@ void Application::work(std::size_t thread, ModelFiles files) {
   Worker worker(*this, thread, std::move(files));
   while (!is_terminated_) {
     sleep_us(kRoundUs - now_us() % kRoundUs + random().between(0, 3 * kMs));
-    while (random().chance(500))
+    while (random().chance(500)) {
+      if (stage_.plan.mixes_modes)
+        modes_[mount_sim::running_thread()] = static_cast<SyncMode>(random().between(0, 2));
       std::ranges::find(all_actions(), pick(stage_.plan.actions), &Action::name)->perform(worker);
+    }
   }
   ++ended_threads_;
+}
+
+SyncMode Application::mode() const {
+  return stage_.plan.mixes_modes ? modes_.at(mount_sim::running_thread()) : stage_.plan.sync;
 }
 
 void Application::note_orderly_end() {
@@ -61,7 +72,7 @@ void Application::proceed() {
 }
 
 void Application::acknowledge(std::size_t thread) {
-  if (stage_.plan.sync == SyncMode::response) {
+  if (mode() == SyncMode::response) {
     // The relay may be slow, and is not frozen with the command.
     if (random().chance(200)) sleep_us(random().between(0, 500 * kMs));
     // Some threads expect others to share their commit, often in vain.

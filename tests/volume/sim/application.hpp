@@ -2,6 +2,8 @@
 // changes them on several threads. Like a process of the simulation, it is never destroyed.
 #pragma once
 
+#include <map>
+
 #include "base/util/stall_watch.hpp"
 #include "clients/volume/host/hosted_application.hpp"
 #include "clients/volume/kernel/volume_calls.hpp"
@@ -52,6 +54,8 @@ class Application final : public HostedApplication {
   VolumeCalls& calls() { return *calls_; }
   Life& life() { return *life_; }
   void proceed();
+  // Of the calling thread's present action.
+  SyncMode mode() const;
   // Follows a call that waits. With `--sync response`, it sends a response.
   void acknowledge(std::size_t thread);
 
@@ -73,6 +77,7 @@ class Application final : public HostedApplication {
   StallWatch rounds_;
   std::optional<VolumeCalls> calls_;
   std::optional<ResponseGate> gate_;
+  std::map<const void*, SyncMode> modes_;
   std::function<std::chrono::milliseconds()> time_left_;
   // Its number among Stage::starts.
   std::uint64_t start_ = 0;

@@ -15,12 +15,14 @@ struct Control {
   // Where the search begins. If `--controls` finds a seed only after others, store that one.
   std::uint64_t first_seed;
   SyncMode sync = SyncMode::commit;
+  bool mixes_modes = false;
 
   bool suits(std::uint64_t seed) const {
     const Plan plan(seed);
     if (action.empty()) return plan.lasting_fault == fault;
     return plan.faults == std::set{fault} && plan.actions == std::set{action} &&
-           plan.sync == sync && (plan.tombstones_expire || rule != VolumeRule::restart_at_horizon);
+           plan.sync == sync && plan.mixes_modes == mixes_modes &&
+           (plan.tombstones_expire || rule != VolumeRule::restart_at_horizon);
   }
 
   void set_broken(bool is_broken) const {
@@ -66,8 +68,10 @@ constexpr auto kControls = std::to_array<Control>({
      16777, SyncMode::fsync},
     {VolumeRule::mirror_before_ticket, "mirror_before_ticket", "killed host", "passed WAL", 224,
      SyncMode::response},
-    {VolumeRule::mirror_before_change, "mirror_before_change", "killed host", "passed WAL", 22030,
+    {VolumeRule::mirror_before_change, "mirror_before_change", "killed host", "passed WAL", 39027,
      SyncMode::response},
+    {VolumeRule::mirror_before_wait, "mirror_before_wait", "killed host", "passed WAL", 627,
+     SyncMode::response, true},
     {VolumeRule::publish_wals_together, "publish_wals_together", "killed host", "passed WAL",
      191608, SyncMode::response},
     {VolumeRule::mend_passed_wal, "mend_passed_wal", "killed host", "passed WAL", 224,
@@ -80,7 +84,7 @@ constexpr auto kControls = std::to_array<Control>({
     {VolumeRule::ship_before_release, "ship_before_release", "move", "write", 1102},
     {VolumeRule::hold_responses, "hold_responses", "killed host", "fsync", 12859,
      SyncMode::response},
-    {VolumeRule::respond_under_lease, "respond_under_lease", "paused host", "fsync", 300721,
+    {VolumeRule::respond_under_lease, "respond_under_lease", "paused host", "fsync", 430568,
      SyncMode::response},
     {VolumeRule::yield_when_stalled, "yield_when_stalled", "hanging cache", "", 46},
     {VolumeRule::yield_when_stuck, "yield_when_stuck", "lost commits", "", 10},

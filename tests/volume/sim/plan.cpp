@@ -37,6 +37,7 @@ Plan::Plan(std::uint64_t seed) {
     if (dice.chance(500)) actions.clear();
     actions.insert(kPassedWalAction);
   }
+  mixes_modes = sync == SyncMode::response && dice.chance(400);
 }
 
 }  // namespace quorate::volume::simulation

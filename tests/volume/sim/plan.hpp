@@ -23,6 +23,8 @@ struct Plan {
   // The faults are no reason for an ownership to end.
   bool is_mild = true;
   SyncMode sync = SyncMode::commit;
+  // With `response`: as under a packet gate, each action has a mode of its own.
+  bool mixes_modes = false;
   bool tombstones_expire = false;
   std::size_t hosts = 2;
 };

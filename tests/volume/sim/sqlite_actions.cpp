@@ -157,6 +157,13 @@ class PassedDatabase {
       worker_.write(database_, 0, std::exchange(wal_.model->bytes, {}));
   }
 
+  // Where calls wait, only an fsync tells of a commit.
+  void acknowledge() {
+    if (worker_.application.mode() != SyncMode::response)
+      worker_.must([this] { return worker_.calls.sync(wal_.handle->inode); });
+    worker_.acknowledge();
+  }
+
   void close() {
     worker_.calls.mirrors().unfollow(wal_.handle->inode);
     worker_.release(wal_);
@@ -192,7 +199,7 @@ void commit_to_passed_wals(Worker& worker) {
     PassedDatabase& database = databases.at(random().between(0, 1));
     database.commit();
     if (random().chance(200)) database.checkpoint();
-    if (random().chance(300)) worker.acknowledge();
+    if (random().chance(300)) database.acknowledge();
   } while (random().chance(800));
   for (PassedDatabase& database : databases) database.close();
 }

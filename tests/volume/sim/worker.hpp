@@ -33,7 +33,7 @@ class Worker {
   void acknowledge() { application.acknowledge(thread_); }
   // For a call that does not wait with `--sync fsync`.
   void acknowledge_unflushed() {
-    if (calls.mode() != SyncMode::fsync) acknowledge();
+    if (application.mode() != SyncMode::fsync) acknowledge();
   }
 
   // Creates a missing file. One that ends in ".tmp" is local, and so not in the model.

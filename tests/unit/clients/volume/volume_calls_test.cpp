@@ -155,6 +155,10 @@ TEST_CASE_FIXTURE(UncommittedCalls, "Nothing waits for a local file, or with --s
   SUBCASE("response") {
     calls.emplace(*host.tree, *host.shipper, SyncMode::response);
   }
+  SUBCASE("a caller whose output is held") {
+    calls.emplace(*host.tree, *host.shipper, SyncMode::commit,
+                  CallerHooks{.mode = [] { return SyncMode::response; }});
+  }
   const auto file = open(name, first_page(format::kRollbackJournal, 1), O_RDWR | O_SYNC);
   CHECK_FALSE(waits(*file, 200));
   CHECK(calls->sync(file->inode).has_value());
