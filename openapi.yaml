@@ -8931,6 +8931,14 @@ components:
           type: string
           maxLength: 300
           description: What is wrong with it. Absent if nothing is.
+        sync:
+          type: string
+          maxLength: 16
+          description: '`response` if only its packets wait for the cluster, or `commit` if its calls do. Absent unless its host holds packets.'
+        sync_reason:
+          type: string
+          maxLength: 300
+          description: Why its calls wait.
         services:
           type: array
           maxItems: 400

@@ -52,6 +52,7 @@ std::vector<ProjectReport> reportable(std::vector<ProjectReport> projects) {
     each.name = reportable(each.name, ProjectReport::kMaxNameBytes);
     each.path = reportable(each.path, ProjectReport::kMaxNameBytes);
     each.problem = reportable(each.problem, ProjectReport::kMaxProblemBytes);
+    each.sync_reason = reportable(each.sync_reason, ProjectReport::kMaxProblemBytes);
     for (ServiceReport& service : each.services)
       service.name = reportable(service.name, ProjectReport::kMaxNameBytes);
   }

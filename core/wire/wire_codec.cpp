@@ -210,7 +210,7 @@ void fields(auto& visit, Like<ServiceReport> auto& m) {
   visit(m.name, m.state);
 }
 void fields(auto& visit, Like<ProjectReport> auto& m) {
-  visit(m.name, m.path, m.state, m.failures, m.problem, m.services);
+  visit(m.name, m.path, m.state, m.failures, m.problem, m.services, m.sync, m.sync_reason);
 }
 void fields(auto& visit, Like<MountReport> auto& m) {
   visit(m.id, m.user, m.host, m.directory, m.mode, m.databases, m.lag_ms, m.locks, m.is_leaving,

@@ -22,6 +22,8 @@ inline void add_projects(JsonTree& host, const std::vector<ProjectReport>& proje
                   {"failures", project.failures},
                   {"services", JsonTree::array()}};
     if (!project.problem.empty()) json["problem"] = project.problem;
+    if (!project.sync.empty()) json["sync"] = project.sync;
+    if (!project.sync_reason.empty()) json["sync_reason"] = project.sync_reason;
     for (const auto& [name, state] : project.services)
       json["services"].push_back({{"name", name}, {"state", state}});
     host["projects"].push_back(std::move(json));

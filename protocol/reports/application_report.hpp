@@ -64,6 +64,11 @@ struct ProjectReport {
   std::uint32_t failures = 0;
   std::string problem = {};
   std::vector<ServiceReport> services = {};
+  // Empty unless its host holds packets. "response" if only these wait, and "commit" if its calls
+  // do.
+  std::string sync = {};
+  // For "commit": a clause such as "its service a has a device".
+  std::string sync_reason = {};
 };
 
 // In the order of the states. They are part of the API.

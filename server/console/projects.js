@@ -8,14 +8,15 @@ import { html, State } from "./ui.js";
 const TONES = { running: "is-good", starting: "is-busy", paused: "is-busy", stopped: "quiet", finished: "quiet" };
 
 /** @type {(project: Project, isStale: boolean) => unknown[]} */
-function cellsOf({ name, path, state, failures = 0, problem, services = [] }, isStale) {
+function cellsOf({ name, path, state, failures = 0, problem, sync, sync_reason, services = [] }, isStale) {
   /** @type {(state: string, text: string) => unknown} */
   const shown = (state, text) => html`<${State} tone=${TONES[state] ?? "is-bad"} isStale=${isStale}>${text}<//>`;
   return [
     html`<strong>${name}</strong>`,
     path === "." ? "the top" : path,
     html`${shown(state, failures > 1 ? `${state}, ${failures} failures` : state)}
-         ${problem && html`<p class="small project-problem">${problem}</p>`}`,
+         ${problem && html`<p class="small project-problem">${problem}</p>`}
+         ${sync && html`<p class="small quiet">${sync_reason ? `Its calls wait, since ${sync_reason}.` : "Only its packets wait."}</p>`}`,
     services.map((service) => html`
       <div key=${service.name}>${shown(service.state, service.name)} <span class="quiet">${service.state}</span></div>`),
   ];

@@ -7,7 +7,7 @@ import { formatBytes } from "./values.js";
  * @typedef {{ id: string, host: string, directory: string, lag_ms: number, is_silent: boolean, address?: string,
  *             problem?: string, application?: { state: string }, projects?: Project[] }} Host
  * @typedef {{ name: string, path: string, state: string, failures?: number, problem?: string,
- *             services?: { name: string, state: string }[] }} Project
+ *             sync?: string, sync_reason?: string, services?: { name: string, state: string }[] }} Project
  * @typedef {{ time: string, host: string, directory: string, exit_code: number, cause: string }} Exit
  * @typedef {{ name: string, id: string, error?: string, files: number, bytes: number, max_bytes: number | null,
  *             is_importing: boolean, is_move_requested: boolean, owner: Host | null, standbys: Host[], exits?: Exit[],

@@ -86,15 +86,17 @@ Result<ServiceReport> expect_service(const JsonPointer& place, JsonValue& value)
 
 Result<ProjectReport> expect_project(const JsonPointer& place, JsonValue& value) {
   ProjectReport project;
-  const Result<void> decoded =
-      decode_fields(place, value,
-                    {{"name", project.name, expect_label, ProjectReport::kMaxNameBytes},
-                     {"path", project.path, expect_label, ProjectReport::kMaxNameBytes},
-                     {"state", project.state, expect_label, ProjectReport::kMaxStateBytes},
-                     {"failures", project.failures, expect_integer, 0, UINT32_MAX},
-                     {"problem", project.problem, expect_label, ProjectReport::kMaxProblemBytes},
-                     {"services", project.services, expect_reported<ServiceReport, expect_service>,
-                      ProjectReport::kMostServices}});
+  const Result<void> decoded = decode_fields(
+      place, value,
+      {{"name", project.name, expect_label, ProjectReport::kMaxNameBytes},
+       {"path", project.path, expect_label, ProjectReport::kMaxNameBytes},
+       {"state", project.state, expect_label, ProjectReport::kMaxStateBytes},
+       {"failures", project.failures, expect_integer, 0, UINT32_MAX},
+       {"problem", project.problem, expect_label, ProjectReport::kMaxProblemBytes},
+       {"sync", project.sync, expect_label, ProjectReport::kMaxStateBytes},
+       {"sync_reason", project.sync_reason, expect_label, ProjectReport::kMaxProblemBytes},
+       {"services", project.services, expect_reported<ServiceReport, expect_service>,
+        ProjectReport::kMostServices}});
   if (!decoded) return fail(decoded);
   return project;
 }

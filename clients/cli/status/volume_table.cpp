@@ -82,8 +82,16 @@ std::string project_table(const JsonTree& volumes) {
            {.text = on_one_line(json_text(owner, "directory") + (path == "." ? "" : "/" + path))},
            {.text = on_one_line(state)},
            {.text = on_one_line(services)}});
+      if (const std::string sync = json_text(project, "sync"); !sync.empty()) {
+        table.rows.back().push_back(
+            {.text = sync == "response"
+                         ? "packets"
+                         : "calls: " + on_one_line(json_text(project, "sync_reason"))});
+        if (table.columns.back() == "services") table.columns.emplace_back("what waits");
+      }
     }
   }
+  for (auto& row : table.rows) row.resize(table.columns.size());
   return table.rows.empty() ? "" : draw(table, terminal_width());
 }
 

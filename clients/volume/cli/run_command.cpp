@@ -58,7 +58,7 @@ std::vector<std::string> arguments_of_service(const RunFlags& flags) {
       "--stop-signal=" + std::to_string(supervision.stop_signal));
   if (supervision.stop_timeout)
     words.push_back("--stop-timeout=" + std::to_string(supervision.stop_timeout->count()) + "ms");
-  add(host.sync != volume::SyncMode::commit, "--sync=" + flags.sync);
+  add(flags.sync != "commit", "--sync=" + flags.sync);
   for (const std::string& port : flags.ports) words.push_back("--port=" + port);
   add(host.relay.has_proxy_protocol, "--proxy-protocol");
   for (const std::string& pattern : host.local_patterns) words.push_back("--local=" + pattern);
@@ -126,9 +126,12 @@ int run_as_host(RunFlags& flags) {
   if (!paths_in_urls(flags.server.options.url).empty())
     return report_failure("A volume needs URLs without /db/.");
   if (options.sync == volume::SyncMode::response && flags.ports.empty()) {
-    return report_failure(
-        "--sync response requires --port HOST:PUBLIC:PRIVATE. Otherwise, nothing would wait for a "
-        "commit.");
+    if (!flags.is_compose)
+      return report_failure(
+          "--sync response requires --port HOST:PUBLIC:PRIVATE, or --compose. Otherwise, nothing "
+          "would wait for a commit.");
+    options.sync = volume::SyncMode::commit;
+    options.holds_packets = true;
   }
   Result<std::vector<volume::RelayedPort>> ports = volume::parse_relayed_ports(flags.ports);
   if (!ports) return report_failure(ports.error().message);

@@ -15,7 +15,7 @@ void add_sync_options(CLI::App& command, RunFlags& flags) {
           "--sync", flags.sync,
           "What waits for the cluster. commit: SQLite's commits, fsync, closing a written file, "
           "and changes of names. fsync: only SQLite's commits and fsync. response: only the "
-          "responses that pass through --port.")
+          "responses that pass through --port, or without that, the packets of --compose.")
       ->type_name("commit|fsync|response")
       ->default_str(flags.sync)
       ->check(CLI::IsMember(sync_modes()).description(""));

@@ -6,6 +6,7 @@
 #include "clients/child/child_program.hpp"
 #include "clients/child/lease_clock.hpp"
 #include "clients/child/signal_relay.hpp"
+#include "clients/volume/compose/container_gate.hpp"
 #include "clients/volume/compose/project_readiness.hpp"
 #include "clients/volume/compose/project_set.hpp"
 #include "clients/volume/host/directory_guard.hpp"
@@ -28,6 +29,7 @@ class ComposeWorkload final : public Workload {
   Result<void> stand_by() override {
     if (watch_) return {};
     watch_.emplace(host_.directory);
+    if (host_.holds_packets) gate_.emplace(*watch_, fence_, host_.directory);
     readiness_.emplace(host_, *watch_);
     is_watching_ = true;
     return {};
@@ -41,13 +43,16 @@ class ComposeWorkload final : public Workload {
   void reap_others() override { child::reap_other_children(); }
 
   Result<void> start(WorkloadSurroundings surroundings) override {
-    if (auto started = fence_.start(surroundings.fuse_device); !started) return started;
+    const int gate_tables = gate_ ? gate_->open(*surroundings.gate) : -1;
+    if (auto started = fence_.start(surroundings.fuse_device, gate_tables); !started)
+      return started;
     lease_left_ = surroundings.lease_left;
     renew();
     readiness_->cancel();
     // Nothing that has started before may continue on the directory beneath.
     watch_->give_to(nullptr);
     watch_->give_to(&fence_);
+    if (gate_) gate_->start();
     projects_.emplace(host_, options_, *watch_, surroundings, state_.exits);
     is_started_ = true;
     return {};
@@ -57,11 +62,16 @@ class ComposeWorkload final : public Workload {
     if (is_started_) projects_->prepare_reading(inode, thread);
   }
 
+  HeldOutput* held_output() override { return is_watching_ && gate_ ? &*gate_ : nullptr; }
+
   Result<std::optional<int>> poll() override {
     renew();
     if (fence_.has_ended())
       return fail(ErrorCode::io_error, "The containers' fence has ended, so they are killed.");
     if (auto watched = watch_->check_progress(); !watched) return fail(watched);
+    if (const Result<void> held = gate_ ? gate_->check() : Result<void>(); !held)
+      return fail(ErrorCode::io_error, "Cannot hold the containers' packets, so they are killed. " +
+                                           held.error().message);
     const ProjectSetStatus status = projects_->status();
     state_.failures = status.failures;
     state_.failed_project = status.failed_project;
@@ -100,12 +110,19 @@ class ComposeWorkload final : public Workload {
   }
 
   bool is_gone() override { return !watch_ || !has_processes(watch_->known()); }
-  void close() override {}
+  void close() override {
+    if (gate_) gate_->close();
+  }
   bool contains(pid_t thread) const override {
     return is_watching_ && is_in_container(thread, watch_->known());
   }
   ApplicationReport report() const override { return summary()->report; }
-  std::vector<ProjectReport> projects() const override { return summary()->projects; }
+
+  std::vector<ProjectReport> projects() const override {
+    std::vector<ProjectReport> all = summary()->projects;
+    if (is_started_ && gate_) gate_->describe(all);
+    return all;
+  }
 
   std::string problem() const override {
     if (is_started_) return summary()->problem;
@@ -130,6 +147,7 @@ class ComposeWorkload final : public Workload {
   ContainerFence fence_;
   // Other threads may use these once the flag after them is set.
   std::optional<ContainerWatch> watch_;
+  std::optional<ContainerGate> gate_;
   std::optional<ProjectReadiness> readiness_;
   std::atomic<bool> is_watching_ = false;
   std::optional<ProjectSet> projects_;

@@ -5,7 +5,8 @@
 #include <sys/vfs.h>
 
 #include <algorithm>
-#include <vector>
+#include <fstream>
+#include <iterator>
 
 #include "base/files/file.hpp"
 #include "clients/child/process_tree.hpp"
@@ -82,10 +83,21 @@ bool is_in_cgroup(pid_t process) {
   return !cgroup.empty() && !cgroup.ends_with(" (deleted)");
 }
 
+std::vector<std::string> containers_around(pid_t thread) {
+  std::vector<std::string> ids;
+  std::ranges::transform(std::filesystem::path(cgroup_of_process(thread)), std::back_inserter(ids),
+                         container_of_cgroup);
+  return ids;
+}
+
 bool is_in_container(pid_t thread, const ContainerIds& containers) {
-  return std::ranges::any_of(
-      std::filesystem::path(cgroup_of_process(thread)),
-      [&](const auto& part) { return containers.contains(container_of_cgroup(part)); });
+  return std::ranges::any_of(containers_around(thread),
+                             [&](const std::string& id) { return containers.contains(id); });
+}
+
+std::set<pid_t> processes_in(const std::filesystem::path& cgroup) {
+  std::ifstream listing(cgroup / "cgroup.procs");
+  return {std::istream_iterator<pid_t>(listing), std::istream_iterator<pid_t>()};
 }
 
 bool has_processes(const ContainerIds& containers) {

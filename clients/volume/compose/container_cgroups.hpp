@@ -12,6 +12,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <vector>
 
 #include "base/util/error.hpp"
 
@@ -28,7 +29,11 @@ bool leave_own_cgroup();
 std::map<std::string, std::filesystem::path> find_cgroups(const ContainerIds& containers);
 // Returns false once its cgroup is removed, which can be long before the process is reaped.
 bool is_in_cgroup(pid_t process);
+// The ids of the containers that the thread may be in, from the outermost on.
+std::vector<std::string> containers_around(pid_t thread);
 bool is_in_container(pid_t thread, const ContainerIds& containers);
+// Without those of the cgroups below it.
+std::set<pid_t> processes_in(const std::filesystem::path& cgroup);
 bool has_processes(const ContainerIds& containers);
 void kill_containers(const ContainerIds& containers);
 

@@ -14,12 +14,14 @@
 #include "clients/child/keeper_messages.hpp"
 #include "clients/child/lease_clock.hpp"
 #include "clients/volume/compose/container_cgroups.hpp"
+#include "clients/volume/gate/network_links.hpp"
 
 namespace quorate::volume {
 namespace {
 
 constexpr int kFenceSocket = 3;
 constexpr int kFenceFuseDevice = 4;
+constexpr int kFenceGateTables = 5;
 constexpr std::chrono::seconds kFenceAftermath{5};
 constexpr std::chrono::milliseconds kFenceAftermathPause{100};
 // A container may start while the others are frozen.
@@ -28,11 +30,12 @@ constexpr int kFenceStartTimeMs = 5'000;
 constexpr timeval kMaxFenceSendTime{.tv_sec = 1, .tv_usec = 0};
 
 struct FenceOrder {
-  enum class Kind : std::uint8_t { renew, add, forget };
+  enum class Kind : std::uint8_t { renew, add, forget, add_port, forget_port };
 
   Kind kind = Kind::renew;
   std::chrono::milliseconds lease_end{0};
   std::array<char, 65> container = {};
+  int port = 0;
 };
 
 class FenceProcess {
@@ -49,6 +52,7 @@ class FenceProcess {
     }
     kill_containers(containers_);
     ::close(kFenceFuseDevice);
+    if (has_gate_ && sever_ports(ports_)) ::close(kFenceGateTables);
     // Docker may have been starting one. The next ownership has other containers.
     poll_until(SteadyTime::clock::now() + kFenceAftermath, kFenceAftermathPause, [this] {
       kill_containers(containers_);
@@ -65,6 +69,8 @@ class FenceProcess {
       if (order.kind == FenceOrder::Kind::renew) lease_end_ = order.lease_end;
       if (order.kind == FenceOrder::Kind::add) containers_.insert(order.container.data());
       if (order.kind == FenceOrder::Kind::forget) containers_.erase(order.container.data());
+      if (order.kind == FenceOrder::Kind::add_port) ports_.insert(order.port);
+      if (order.kind == FenceOrder::Kind::forget_port) ports_.erase(order.port);
     }
   }
 
@@ -80,15 +86,17 @@ class FenceProcess {
     ::poll(sources.data(), sources.size(), -1);
   }
 
+  // This comes first, or the timer could have that number.
+  const bool has_gate_ = ::fcntl(kFenceGateTables, F_GETFD) >= 0;
   const OwnedDescriptor timer_{::timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC)};
   std::chrono::milliseconds lease_end_{0};
   ContainerIds containers_;
   // Those that the user has paused stay so.
   ContainerIds frozen_;
+  Ports ports_;
 };
 
-void send_fence_order(int socket, FenceOrder::Kind kind, const std::string& container) {
-  FenceOrder order{.kind = kind};
+void send_fence_order(int socket, FenceOrder order, const std::string& container = {}) {
   container.copy(order.container.data(), order.container.size() - 1);
   if (::send(socket, &order, sizeof(order), MSG_NOSIGNAL) != sizeof(order))
     ::shutdown(socket, SHUT_RDWR);
@@ -109,14 +117,15 @@ int run_container_fence() {
   return EXIT_SUCCESS;
 }
 
-Result<void> ContainerFence::start(int fuse_device) {
+Result<void> ContainerFence::start(int fuse_device, int gate_tables) {
   std::array<int, 2> sockets{};
   if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, sockets.data()) != 0)
     return file_error("start", "the fence");
   socket_ = OwnedDescriptor(sockets[0]);
   ::setsockopt(socket_.get(), SOL_SOCKET, SO_SNDTIMEO, &kMaxFenceSendTime, sizeof(timeval));
-  const Result<void> started =
-      child::start_own_helper({"fence", kFenceArgument}, {sockets[1], fuse_device});
+  std::vector<int> descriptors{sockets[1], fuse_device};
+  if (gate_tables >= 0) descriptors.push_back(gate_tables);
+  const Result<void> started = child::start_own_helper({"fence", kFenceArgument}, descriptors);
   ::close(sockets[1]);
   if (!started) return started;
   pollfd source{socket_.get(), POLLIN, 0};
@@ -132,11 +141,19 @@ void ContainerFence::renew(std::chrono::milliseconds lease_end) const {
 }
 
 void ContainerFence::add(const std::string& container) const {
-  send_fence_order(socket_.get(), FenceOrder::Kind::add, container);
+  send_fence_order(socket_.get(), {.kind = FenceOrder::Kind::add}, container);
 }
 
 void ContainerFence::forget(const std::string& container) const {
-  send_fence_order(socket_.get(), FenceOrder::Kind::forget, container);
+  send_fence_order(socket_.get(), {.kind = FenceOrder::Kind::forget}, container);
+}
+
+void ContainerFence::add_port(int port) const {
+  send_fence_order(socket_.get(), {.kind = FenceOrder::Kind::add_port, .port = port});
+}
+
+void ContainerFence::forget_port(int port) const {
+  send_fence_order(socket_.get(), {.kind = FenceOrder::Kind::forget_port, .port = port});
 }
 
 void ContainerFence::end() const {

@@ -21,14 +21,17 @@ int run_container_fence();
 
 class ContainerFence {
  public:
-  // The fence holds the FUSE device open until it has killed all. See CommandOptions.
-  Result<void> start(int fuse_device);
+  // The fence holds the FUSE device open until it has killed all. See CommandOptions. It keeps the
+  // tables of a PacketGate, unless that is -1, until it has also severed the ports.
+  Result<void> start(int fuse_device, int gate_tables);
 
   // Until the first call, the containers are frozen. The time is by since_boot().
   void renew(std::chrono::milliseconds lease_end) const;
   // If the fence does not take the order within a second, it is ended.
   void add(const std::string& container) const;
   void forget(const std::string& container) const;
+  void add_port(int port) const;
+  void forget_port(int port) const;
   // It then kills the containers, and exits.
   void end() const;
   bool has_ended() const;

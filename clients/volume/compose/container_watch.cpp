@@ -160,6 +160,20 @@ WatchedContainers ContainerWatch::known_at(const std::string& path) const {
   return found;
 }
 
+std::map<std::string, MarkedContainer> ContainerWatch::known_with_marks() const {
+  const MutexLock lock(mutex_);
+  std::map<std::string, MarkedContainer> all = known_;
+  for (MarkedContainer& each : all | std::views::values) each.path = path_of(each);
+  return all;
+}
+
+std::map<std::string, std::uint64_t> ContainerWatch::marks() const {
+  const MutexLock lock(mutex_);
+  std::map<std::string, std::uint64_t> all;
+  for (const auto& [id, each] : known_) all[id] = each.mark;
+  return all;
+}
+
 std::set<std::string> ContainerWatch::project_paths() const {
   const MutexLock lock(mutex_);
   std::set<std::string> paths;

@@ -38,6 +38,14 @@ struct WatchedContainers {
   std::vector<std::uint64_t> marks = {};
 };
 
+struct MarkedContainer {
+  ListedContainer listed;
+  // Of its project. Empty unless that is in the volume.
+  std::string path;
+  // The count of changes at its last event.
+  std::uint64_t mark = 0;
+};
+
 class ContainerWatch {
  public:
   // The directory is canonical.
@@ -62,6 +70,9 @@ class ContainerWatch {
   ContainerIds known() const EXCLUDES(mutex_);
   // The same for the project at this path, or with "" for those of no project.
   WatchedContainers known_at(const std::string& path) const EXCLUDES(mutex_);
+  // These two are by the containers' ids.
+  std::map<std::string, MarkedContainer> known_with_marks() const EXCLUDES(mutex_);
+  std::map<std::string, std::uint64_t> marks() const EXCLUDES(mutex_);
   std::set<std::string> project_paths() const EXCLUDES(mutex_);
   DockerNews news() const EXCLUDES(mutex_);
   // Returns early once `changes` has grown, or after wake().
@@ -74,12 +85,7 @@ class ContainerWatch {
     // Of the project that has created it. Empty unless that is in the volume.
     std::string path = {};
   };
-  struct Known {
-    ListedContainer listed;
-    std::string path;
-    // The count of changes at its last event.
-    std::uint64_t mark = 0;
-  };
+  using Known = MarkedContainer;
   struct Included {
     std::string project;
     std::set<std::string> volumes;

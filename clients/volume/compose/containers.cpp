@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "clients/volume/compose/ways_out.hpp"
+
 namespace quorate::volume {
 namespace {
 
@@ -87,6 +89,9 @@ Container container_in(const ListedContainer& listed, const JsonTree& json) {
       std::chrono::seconds(json_number(config, "StopTimeout", kDockerStopTimeoutS));
   container.is_exposed = is_exposed_by(settings);
   container.networks = networks_in(json);
+  if (const std::string mode = json_text(settings, "NetworkMode"); mode.starts_with("container:"))
+    container.network_owner = mode.substr(mode.find(':') + 1);
+  container.way_out = way_out_by_settings(settings);
   return container;
 }
 

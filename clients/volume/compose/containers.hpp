@@ -63,6 +63,10 @@ struct Container : ListedContainer {
   std::chrono::seconds stop_timeout{0};
   // Other machines can reach it.
   bool is_exposed = false;
+  // The id of the container whose network it shares, if any.
+  std::string network_owner;
+  // See way_out_by_settings().
+  std::string way_out;
 };
 
 Result<std::vector<ListedContainer>> list_containers();

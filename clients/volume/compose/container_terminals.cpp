@@ -1,0 +1,43 @@
+#include "clients/volume/compose/container_terminals.hpp"
+
+#include "base/util/whole_number.hpp"
+#include "clients/child/process_tree.hpp"
+#include "clients/volume/compose/container_cgroups.hpp"
+
+namespace quorate::volume {
+namespace {
+
+constexpr std::chrono::seconds kProcessMemory{1};
+
+// Returns 0 if the thread is gone.
+pid_t id_in_status(pid_t thread, std::string_view field) {
+  return whole_number<pid_t>(
+             child::line_after("/proc/" + std::to_string(thread) + "/status", field))
+      .value_or(0);
+}
+
+}  // namespace
+
+ContainerTerminals::State ContainerTerminals::look() {
+  const std::set<pid_t> present = processes_in(cgroup_);
+  if (!present.contains(init_)) return State::ended;
+  const MutexLock lock(mutex_);
+  if (const SteadyTime now = SteadyTime::clock::now(); now >= forget_at_) {
+    children_ = {init_};
+    forget_at_ = now + kProcessMemory;
+  }
+  for (const pid_t each : present) {
+    if (children_.contains(each)) continue;
+    if (const pid_t parent = id_in_status(each, "PPid:\t");
+        parent != 0 && !present.contains(parent))
+      return State::open;
+    children_.insert(each);
+  }
+  return State::none;
+}
+
+bool ContainerTerminals::is_of_service(pid_t thread) const {
+  return id_in_status(thread, "Tgid:\t") == init_ || child::descends_from(init_, thread);
+}
+
+}  // namespace quorate::volume
