@@ -9,6 +9,7 @@
 #   QUORATE_TEST_ALL_APPLICATIONS  1 also runs Chroma, Gitea and PocketBase on a volume; requires micromamba
 #   QUORATE_TEST_DIFF_SEEDS        how many random schemas the tests of diffs and of undoing SQL try
 #   QUORATE_TEST_SIZES             the cases of tests/volume/test_sizes.py, such as "1x5_000_000_000 200_000x1_000"
+#   QUORATE_TEST_GATE_FAULTS       how many faults the group `machines` gives an owner behind the packet gate
 #   QUORATE_TEST_TAKEOVERS         how many Compose hosts the group `machines` kills in a row
 #   QUORATE_TEST_TYPO_S, _IDLE_S   how long it watches a project with a typo, and twenty idle ones
 #
@@ -167,6 +168,7 @@ prepare() {
     if has_cpp_tests "$group"; then targets+=("tests/$group/all"); fi
     if [[ $preset == release && $group != image ]] && has_python_tests "$group"; then targets+=(quorate); fi
     if [[ $group =~ ^(mount|volume)$ && $suite != usual ]]; then targets+=(sqlite_shared); fi
+    if [[ $group == machines && $suite =~ ^(all|long)$ ]]; then targets+=(quorate-broken); fi
     if [[ $group == packages ]]; then targets+=(package_files archive_launcher archive_isolation); fi
   done
   if [[ $suite == usual ]]; then

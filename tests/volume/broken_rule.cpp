@@ -1,4 +1,4 @@
-// Part of quorate-broken, the program of the negative controls in test_wal_differential.py. It
+// Part of quorate-broken, the program of the negative controls that need real processes. It
 // breaks the rule that the variable BROKEN_VOLUME_RULE names.
 #include <array>
 #include <cstdlib>
@@ -17,6 +17,7 @@ constexpr auto kBreakable = std::to_array<std::pair<std::string_view, VolumeRule
     {"mirror_tail_at_open", VolumeRule::mirror_tail_at_open},
     {"mirror_tail_at_release", VolumeRule::mirror_tail_at_release},
     {"check_wal_index", VolumeRule::check_wal_index},
+    {"hold_responses", VolumeRule::hold_responses},
 });
 
 [[gnu::constructor]] void break_rule() {
