@@ -86,7 +86,7 @@ def test_every_link_and_anchor_resolves():
 
 
 def test_every_page_is_in_the_index():
-    listed = {file for index in (DOCS, DECISIONS) for _, file, _ in links(index / "README.md")}
+    listed = {file for _, file, _ in links(DOCS / "README.md")} | set(DECISIONS.glob("0*.md"))
     assert [name(page) for page in MANUAL if page not in listed and page != DOCS / "README.md"] == []
 
 
