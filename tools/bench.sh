@@ -45,6 +45,11 @@ command_bench() {
       install_packages "${TEST_PACKAGES[@]}" rsync
       install_postgres
       build release quorate quorate-delay
+      if [[ " $* " == *" compose "* ]]; then
+        install_for_machines
+        ./dev package
+        install_machine_system build/packages/*.deb
+      fi
       QUORATE_BENCH_POSTGRES=${QUORATE_BENCH_POSTGRES:-$(postgres_programs)} exec /usr/bin/python3 -m tests.bench.app "${@:2}"
       ;;
     volume)

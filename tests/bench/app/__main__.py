@@ -3,17 +3,20 @@ standby. Each gets the number of workers that is best for it. The data is in TMP
 
 import argparse
 import concurrent.futures
+import contextlib
 import functools
 import pathlib
 import sys
 from collections.abc import Callable, Iterator
 
 from tests.bench.app import neighbours
+from tests.bench.app.in_compose import shared_machine
 from tests.bench.app.load import Burst, Clients, Load
 from tests.bench.app.report import Row, print_report
 from tests.bench.app.targets import OTHER, PRIVATE_PORTS, TARGETS, start_services
 from tests.bench.rounds import alternate
 from tests.bench.servers import Site
+from tests.harness.machines import Machine
 
 LOADS = {
     "transfer": Load("transfers, 1 client", b"/transfer"),
@@ -55,7 +58,7 @@ def measure_large(site: Site, clients: dict[str, Clients], options: argparse.Nam
     size = options.large_mb
     load = Load(f"MB of a file of {size:,} MB, with `fsync`", b"/file/%d" % size, weight=size)
     bursts = {}
-    for target, each in among(clients, "local", "commit").items():
+    for target, each in among(clients, "local", "commit", "compose").items():
         # The worker generates its random bytes.
         each.ask(b"/file/1")
         bursts[target] = functools.partial(each.burst, load, 1, 0)
@@ -69,7 +72,7 @@ def among(clients: dict[str, Clients], *targets: str) -> dict[str, Clients]:
 def measure_rsync(site: Site, clients: dict[str, Clients], options: argparse.Namespace) -> list[Row]:
     count = options.small_files
     load = Load(f"files of 2 kB by `rsync -a`, {count:,} at a time", b"/rsync/%d" % count, weight=count)
-    chosen = among(clients, "local", "commit", "fsync")
+    chosen = among(clients, "local", "commit", "fsync", "compose")
     for each in chosen.values():
         # The worker creates the originals.
         each.ask(load.path)
@@ -102,7 +105,10 @@ def measure_download(site: Site, clients: dict[str, Clients], options: argparse.
     bursts = {target: [functools.partial(neighbours.download_beside_transfers, each, port, size)
                        for port in (PRIVATE_PORTS[each.port], each.port)]
               for target, each in among(clients, "response").items()}
-    titles = ["MB of a direct download beside transfers", "MB of a relayed download beside transfers"]
+    if {"local", "compose"} <= clients.keys():
+        bursts["compose"] = [functools.partial(neighbours.download_beside_transfers, each, each.port, size)
+                             for each in (clients["local"], clients["compose"])]
+    titles = ["MB of a direct download beside transfers", "MB of a held download beside transfers"]
     return measure_pair(site, "download", titles, bursts, options.rounds)
 
 
@@ -110,14 +116,17 @@ def measure_download(site: Site, clients: dict[str, Clients], options: argparse.
 FILE_PARTS = {"rsync": measure_rsync, "copy": measure_copy, "download": measure_download, "large": measure_large}
 
 
-def measure(delay_ms: int, options: argparse.Namespace) -> Iterator[Row]:
+def measure(delay_ms: int, options: argparse.Namespace, machine: Machine | None) -> Iterator[Row]:
     parts = [part for part in options.parts if not delay_ms or part not in ("reads", *FILE_PARTS)]
     targets = [target for target in options.targets if not delay_ms or target != "local"]
     if not parts or not targets:
         return
     with concurrent.futures.ThreadPoolExecutor() as pool, Site(delay_ms, not options.no_flush) as site:
-        ports = start_services(site, targets, options.accounts, options.compare)
+        ports = start_services(site, targets, options.accounts, options.compare, machine)
         clients = {target: Clients(site, port) for target, port in ports.items()}
+        if machine:
+            # On loopback, docker-proxy would carry its connections.
+            clients["compose"].address = machine.address
         if parts != ["large"]:
             list(pool.map(lambda target: warm_up(target, clients[target], options), clients))
         for part in parts:
@@ -143,8 +152,9 @@ def main() -> None:
     add("--parts", nargs="+", choices=[*LOADS, *FILE_PARTS],
         default=["transfer", "transfers", "pages", "uploads", *FILE_PARTS], metavar="PART",
         help="%(choices)s. transfer has one client; reads and the last four run only without a delay")
-    add("--targets", nargs="+", choices=TARGETS, default=[each for each in TARGETS if each != "shared"],
-        metavar="TARGET", help="%(choices)s. commit, fsync and response are volumes; mount and shared are mounts")
+    add("--targets", nargs="+", choices=TARGETS, default=[each for each in TARGETS if each not in ("shared", "compose")],
+        metavar="TARGET", help="%(choices)s. commit, fsync and response are volumes; mount and shared are mounts; "
+        "compose is a container on a volume, and needs root")
     add("--delays", nargs="+", type=int, choices=range(101), default=[0, 2], metavar="MS",
         help="of each direction between the nodes, and between the service and them")
     add("--compare", type=pathlib.Path, metavar="BINARY", help="also measure this build of Quorate")
@@ -160,8 +170,9 @@ def main() -> None:
     options = parser.parse_args()
     rows = []
     try:
-        for delay_ms in options.delays:
-            rows.extend(measure(delay_ms, options))
+        with shared_machine() if "compose" in options.targets else contextlib.nullcontext() as machine:
+            for delay_ms in options.delays:
+                rows.extend(measure(delay_ms, options, machine))
     finally:
         print_report(rows)
 

@@ -40,8 +40,8 @@ class Burst:
 
 
 class Clients:
-    def __init__(self, site: Site, port: int) -> None:
-        self.site, self.port = site, port
+    def __init__(self, site: Site, port: int, address: str = "127.0.0.1") -> None:
+        self.site, self.port, self.address = site, port, address
         self.requests = collections.Counter()
 
     def request(self, connection: socket.socket, path: bytes, body_bytes: int = 0) -> None:
@@ -49,7 +49,7 @@ class Clients:
         self.requests[path] += 1
 
     def connect(self, worker: int) -> socket.socket:
-        connection = socket.create_connection(("127.0.0.1", self.port))
+        connection = socket.create_connection((self.address, self.port))
         connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         # Python's own timeout would add a system call to each of ours.
         for limit in (socket.SO_RCVTIMEO, socket.SO_SNDTIMEO):

@@ -46,7 +46,7 @@ def transfers_beside_copy(clients: Clients, megabytes: int) -> Burst:
 
 def download_beside_transfers(clients: Clients, port: int, megabytes: int) -> Burst:
     def download() -> float:
-        with Clients(clients.site, port).connect(0) as connection:
+        with Clients(clients.site, port, clients.address).connect(0) as connection:
             receive(connection)
             began, buffer = time.monotonic(), bytearray(MB)
             clients.request(connection, b"/download/%d" % megabytes)

@@ -10,15 +10,16 @@ from tests.bench.rounds import RATIO_COLUMNS, print_head, print_row, ratio_cells
 
 # By part and delay in ms: a target, the one to compare it with, and the least ratio.
 GOALS = {
-    ("transfer", 0): [("commit", "postgres", 0.8), ("mount", "postgres", 0.85), ("commit", "mount", 1)],
-    ("transfers", 0): [("response", "postgres", 1.5), ("response", "mount", 3)],
-    ("pages", 0): [("commit", "postgres", 2.5), ("response", "postgres", 2.5)],
+    ("transfer", 0): [("commit", "postgres", 0.8), ("mount", "postgres", 0.85), ("commit", "mount", 1),
+                      ("compose", "postgres", 0.9)],
+    ("transfers", 0): [("response", "postgres", 1.5), ("response", "mount", 3), ("compose", "postgres", 2)],
+    ("pages", 0): [("commit", "postgres", 2.5), ("response", "postgres", 2.5), ("compose", "local", 0.9)],
     ("reads", 0): [("commit", "local", 0.8)],
-    ("uploads", 0): [("response", "postgres", 1)],
-    ("rsync", 0): [("fsync", "local", 0.2), ("commit", "local", "")],
-    ("large", 0): [("commit", "local", 0.15)],
+    ("uploads", 0): [("response", "postgres", 1), ("compose", "postgres", 1)],
+    ("rsync", 0): [("fsync", "local", 0.2), ("commit", "local", ""), ("compose", "local", 0.4)],
+    ("large", 0): [("commit", "local", 0.15), ("compose", "local", 0.08)],
     ("transfer", 2): [("commit", "postgres", 1)],
-    ("transfers", 2): [("response", "postgres", 2)],
+    ("transfers", 2): [("response", "postgres", 2), ("compose", "postgres", 3)],
 }
 # By part: the least ratio to the row before.
 GOALS_OF_PAIRS = {"copy": 0.1, "download": 0.5}

@@ -107,7 +107,7 @@ def work(bank: Bank, parent: socket.socket) -> None:
 def serve(database: str, port: str, accounts: str, uploads: str | None = None) -> None:
     with connect(database) as connection:
         Bank(connection, int(accounts), uploads).create()
-    listener, workers = socket.create_server(("127.0.0.1", int(port))), {}
+    listener, workers = socket.create_server((os.environ.get("QUORATE_BENCH_LISTEN", "127.0.0.1"), int(port))), {}
     listener.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     print(READY, flush=True)
     while True:

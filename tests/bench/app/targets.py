@@ -7,11 +7,13 @@ import select
 import subprocess
 import sys
 
+from tests.bench.app.in_compose import start_in_compose
 from tests.bench.app.service import READY
 from tests.bench.servers import BINARY, LONG_LEASE_MS, PATIENCE_S, Host, Mount, Site, start_postgres, start_quorate
+from tests.harness.machines import Machine
 
 ON_QUORATE = {"commit": "`--sync commit`", "fsync": "`--sync fsync`", "response": "`--sync response`",
-              "mount": "exclusive mount", "shared": "shared mount"}
+              "compose": "packet gate", "mount": "exclusive mount", "shared": "shared mount"}
 TARGETS = {"local": "local file", **ON_QUORATE, "postgres": "PostgreSQL"}
 # The prefix of targets on the build that this one is compared with.
 OTHER = "other "
@@ -34,11 +36,15 @@ def start_plain(site: Site, database: object, accounts: int, *uploads: pathlib.P
     return port
 
 
-def start_on_quorate(site: Site, binary: pathlib.Path, targets: list[str], accounts: int) -> dict[str, int]:
+def start_on_quorate(site: Site, binary: pathlib.Path, targets: list[str], accounts: int,
+                     machine: Machine | None = None) -> dict[str, int]:
     cluster = start_quorate(site, binary)
     urls = ",".join(f"http://127.0.0.1:{site.link_to(node.http_port)}" for node in cluster)
     ports, hosts = {target: site.free_port() for target in targets}, []
     for target, public in ports.items():
+        if target == "compose":
+            start_in_compose(site, machine, urls, public, accounts)
+            continue
         if target in ("mount", "shared"):
             flags = ["--exclusive", "--lease-ms", LONG_LEASE_MS] if target == "mount" else []
             host = Mount(urls, cluster.folder, target, "--database", target, *flags,
@@ -62,7 +68,8 @@ def start_on_quorate(site: Site, binary: pathlib.Path, targets: list[str], accou
     return ports
 
 
-def start_services(site: Site, targets: list[str], accounts: int, other: pathlib.Path | None) -> dict[str, int]:
+def start_services(site: Site, targets: list[str], accounts: int, other: pathlib.Path | None,
+                   machine: Machine | None) -> dict[str, int]:
     """Returns their ports."""
     ports = {}
     os.environ["QUORATE_BENCH_SITE"] = str(site.directory)
@@ -70,10 +77,10 @@ def start_services(site: Site, targets: list[str], accounts: int, other: pathlib
         directory = site.new_directory()
         ports["local"] = start_plain(site, directory / "bank", accounts, directory / "uploads")
     if ours := [target for target in targets if target in ON_QUORATE]:
-        ports |= start_on_quorate(site, BINARY, ours, accounts)
+        ports |= start_on_quorate(site, BINARY, ours, accounts, machine)
         if other:
             usage = subprocess.run([other.absolute(), "run", "--help"], capture_output=True, text=True).stdout
-            known = [target for target in ours if target != "fsync" or "|fsync|" in usage]
+            known = [target for target in ours if target != "compose" and (target != "fsync" or "|fsync|" in usage)]
             theirs = start_on_quorate(site, other.absolute(), known, accounts)
             ports |= {OTHER + target: port for target, port in theirs.items()}
     if "postgres" in targets:

@@ -10,7 +10,7 @@ from ..paths import ROOT
 from ..process import Process
 from ..waiting import PATIENCE_S, eventually, wait_until
 from . import cgroups
-from .switch import GATEWAY, SUBNET, Switch
+from .switch import GATEWAY, SUBNET, Switch, enter_network
 from .transcript import Transcript
 from .workspace import Workspace
 
@@ -83,6 +83,10 @@ class Machine:
     def path_of(self, path: str) -> Path:
         """Returns where this computer sees a file of the machine, until that halts."""
         return Path(f"/proc/{self._init_pid}/root{path}")
+
+    def enter_network(self) -> None:
+        """Moves the calling thread into its network, for good."""
+        enter_network(Path(f"/proc/{self._init_pid}/ns/net"))
 
     def put(self, path: str, content: Path | str) -> None:
         """Writes a text, or a copy of a file of this computer, and creates the directories above it."""

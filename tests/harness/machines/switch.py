@@ -13,6 +13,12 @@ GATEWAY = f"{SUBNET}.254"
 CLONE_NEWNET = 0x40000000
 
 
+def enter_network(path: Path) -> None:
+    with path.open("rb") as namespace:
+        if ctypes.CDLL(None, use_errno=True).setns(namespace.fileno(), CLONE_NEWNET) != 0:
+            raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
+
+
 class Switch:
     """It exists until its cgroup is destroyed. Each machine has a port with its name."""
 
@@ -42,9 +48,7 @@ class Switch:
 
     def enter(self) -> None:
         """Moves the calling thread into this network, for good."""
-        with self._namespace.open("rb") as namespace:
-            if ctypes.CDLL(None, use_errno=True).setns(namespace.fileno(), CLONE_NEWNET) != 0:
-                raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
+        enter_network(self._namespace)
 
     def _ip_link(self, *words: str, status: int | None = 0) -> None:
         run("nsenter", f"--net={self._namespace}", "ip", "link", *words, status=status)

@@ -7,7 +7,7 @@ set -euo pipefail
 
 readonly SYSTEM=$1
 packages=(systemd-sysv systemd-container dbus sudo iproute2 iptables iputils-arping ca-certificates curl python3 sqlite3
-  busybox-static docker.io docker-registry e2fsprogs procps nftables)
+  busybox-static docker.io docker-registry e2fsprogs procps nftables rsync)
 # shellcheck disable=SC1091  # the system's own
 release=$(. /etc/os-release && echo "$VERSION_CODENAME")
 [[ $release == bookworm ]] || packages+=(docker-cli)
