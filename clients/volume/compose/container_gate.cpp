@@ -7,6 +7,7 @@
 #include <ranges>
 
 #include "clients/volume/compose/project_record.hpp"
+#include "clients/volume/compose/project_seals.hpp"
 
 namespace quorate::volume {
 namespace {
@@ -20,21 +21,6 @@ constexpr std::chrono::seconds kIdleCensusPause{60};
 constexpr std::size_t kMaxSocketDirectories = 1'000;
 
 }  // namespace
-
-const std::pair<const std::string, ContainerOutput>* ContainerGate::Verdict::container_of(
-    pid_t thread) const {
-  for (const std::string& id : containers_around(thread)) {
-    if (const auto found = census.containers.find(id); found != census.containers.end())
-      return &*found;
-  }
-  return nullptr;
-}
-
-bool ContainerGate::Verdict::is_sealed(const ContainerOutput& container) const {
-  const auto reason = reasons.find(container.path);
-  return container.run && !container.service.empty() && reason != reasons.end() &&
-         reason->second.empty();
-}
 
 int ContainerGate::open(const ResponseGate& gate) {
   Result<NetlinkSocket> events = NetlinkSocket::open(NETLINK_ROUTE, RTMGRP_LINK);
@@ -79,35 +65,20 @@ void ContainerGate::note_commit() const {
 void ContainerGate::describe(std::vector<ProjectReport>& projects) const {
   const MutexLock lock(mutex_);
   for (ProjectReport& each : projects) {
-    const auto reason = verdict_->reasons.find(each.path);
-    if (reason == verdict_->reasons.end() && lack_.empty()) continue;
+    const auto reason = verdict_->reasons().find(each.path);
+    if (reason == verdict_->reasons().end() && lack_.empty()) continue;
     each.sync_reason = lack_.empty() ? reason->second : lack_;
     each.sync = each.sync_reason.empty() ? "response" : "commit";
   }
 }
 
-std::shared_ptr<const ContainerGate::Verdict> ContainerGate::verdict() const {
+std::shared_ptr<const GateVerdict> ContainerGate::verdict() const {
   const MutexLock lock(mutex_);
   return verdict_;
 }
 
-// A terminal may be the client of any service of its project, as `psql` is.
 SyncMode ContainerGate::mode_of(pid_t thread) const {
-  using State = ContainerTerminals::State;
-  const std::shared_ptr<const Verdict> now = verdict();
-  const auto* const found = now->container_of(thread);
-  if (found == nullptr || !now->is_sealed(found->second)) return SyncMode::commit;
-  const ContainerOutput& own = found->second;
-  if (const State state = own.run->look(); state != State::none)
-    return state == State::open && own.run->is_of_service(thread) ? SyncMode::fsync
-                                                                  : SyncMode::commit;
-  const auto has_terminal = [&own](const ContainerOutput& other) {
-    return &other != &own && other.path == own.path &&
-           (other.is_terminal || (other.run && other.run->look() == State::open));
-  };
-  return std::ranges::any_of(now->census.containers | std::views::values, has_terminal)
-             ? SyncMode::fsync
-             : SyncMode::response;
+  return verdict()->mode_of(thread);
 }
 
 std::shared_ptr<void> ContainerGate::claim_bypass(pid_t thread) {
@@ -115,7 +86,7 @@ std::shared_ptr<void> ContainerGate::claim_bypass(pid_t thread) {
   std::string id;
   std::shared_ptr<ContainerTerminals> run;
   const auto is_judged = [&] {
-    const std::shared_ptr<const Verdict> now = verdict();
+    const std::shared_ptr<const GateVerdict> now = verdict();
     const auto* const found = now->container_of(thread);
     if (found == nullptr) return false;
     const auto& [its_id, container] = *found;
@@ -128,8 +99,8 @@ std::shared_ptr<void> ContainerGate::claim_bypass(pid_t thread) {
   poll_until(SteadyTime::clock::now() + kMaxCensusWait, kCensusWaitPause, is_judged);
   if (!run || !run->is_of_service(thread)) return nullptr;
   const MutexLock lock(mutex_);
-  const auto found = verdict_->census.containers.find(id);
-  if (found == verdict_->census.containers.end() || !verdict_->is_sealed(found->second))
+  const auto found = verdict_->census().containers.find(id);
+  if (found == verdict_->census().containers.end() || !verdict_->is_sealed(found->second))
     return nullptr;
   auto claim = bypassers_[id].lock();
   if (!claim || *claim != run) claim = std::make_shared<std::shared_ptr<ContainerTerminals>>(run);
@@ -140,7 +111,7 @@ std::shared_ptr<void> ContainerGate::claim_bypass(pid_t thread) {
 void ContainerGate::prepare_socket(const std::filesystem::path& directory) {
   const MutexLock lock(mutex_);
   if (is_open_ && sockets_.size() <= kMaxSocketDirectories && sockets_.insert(directory).second)
-    publish(verdict_->census);
+    publish(verdict_->census());
 }
 
 // An overflow only means that something has changed.
@@ -200,11 +171,12 @@ void ContainerGate::gate_terminals(OutputCensus& census) {
 }
 
 // Nothing can make the commits of such a WAL wait.
-void ContainerGate::kill_unsealed_bypassers(const Verdict& next) {
+void ContainerGate::kill_unsealed_bypassers(const GateVerdict& next) {
   std::erase_if(bypassers_, [&next](const auto& each) {
-    const auto found = next.census.containers.find(each.first);
+    const auto found = next.census().containers.find(each.first);
     const auto claim = each.second.lock();
-    if (!claim || found == next.census.containers.end() || found->second.run != *claim) return true;
+    if (!claim || found == next.census().containers.end() || found->second.run != *claim)
+      return true;
     if (next.is_sealed(found->second)) return false;
     kill_containers({each.first});
     spdlog::warn("Killed the service {}, since its WAL bypasses FUSE, and its calls must now wait.",
@@ -215,34 +187,27 @@ void ContainerGate::kill_unsealed_bypassers(const Verdict& next) {
 
 // The fence and the rules know of a port before any call relies on them.
 void ContainerGate::publish(OutputCensus census) {
-  const auto next = std::make_shared<Verdict>();
-  next->reasons = judge_seals(census, sockets_);
-  for (auto& [path, reason] : next->reasons) {
+  std::map<std::string, std::string> reasons = judge_seals(census, sockets_);
+  for (auto& [path, reason] : reasons) {
     if (sockets_.size() > kMaxSocketDirectories) reason = "the volume has too many sockets";
-    const auto former = verdict_->reasons.find(path);
-    if (!reason.empty() && (former == verdict_->reasons.end() || former->second != reason))
+    const auto former = verdict_->reasons().find(path);
+    if (!reason.empty() && (former == verdict_->reasons().end() || former->second != reason))
       spdlog::info("{}",
                    about_project(path, "Its calls wait for the cluster, since " + reason + "."));
   }
-  next->census = std::move(census);
-  PortRoles& roles = next->census.roles;
-  roles.sealed.clear();
-  for (const ContainerOutput& each : next->census.containers | std::views::values) {
-    if (next->is_sealed(each)) roles.sealed.insert(each.ports.begin(), each.ports.end());
-  }
+  const auto next = std::make_shared<const GateVerdict>(std::move(census), std::move(reasons));
   kill_unsealed_bypassers(*next);
-  const std::map<int, std::string>& former = verdict_->census.roles.own;
+  const PortRoles& roles = next->census().roles;
+  const std::map<int, std::string>& former = verdict_->census().roles.own;
   for (const int port : roles.own | std::views::keys) {
     if (!former.contains(port)) fence_.add_port(port);
   }
   for (const int port : former | std::views::keys) {
     if (!roles.own.contains(port)) fence_.forget_port(port);
   }
-  if (auto assigned = packets_->assign(roles); !assigned) {
-    health_ = fail(assigned);
-    next->reasons.clear();
-  }
-  verdict_ = next;
+  const Result<void> assigned = packets_->assign(roles);
+  if (!assigned) health_ = assigned;
+  verdict_ = assigned ? next : std::make_shared<const GateVerdict>();
 }
 
 }  // namespace quorate::volume

@@ -5,7 +5,7 @@
 // long as the process.
 #pragma once
 
-#include "clients/volume/compose/project_seals.hpp"
+#include "clients/volume/compose/gate_verdict.hpp"
 #include "clients/volume/gate/packet_gate.hpp"
 #include "clients/volume/host/held_output.hpp"
 
@@ -35,22 +35,12 @@ class ContainerGate final : public HeldOutput {
   bool has_responses() const override { return is_open_ && packets_->holder().has_packets(); }
 
  private:
-  struct Verdict {
-    OutputCensus census = {};
-    // See judge_seals().
-    std::map<std::string, std::string> reasons = {};
-
-    // Returns null unless the thread is in a known container.
-    const std::pair<const std::string, ContainerOutput>* container_of(pid_t thread) const;
-    bool is_sealed(const ContainerOutput& container) const;
-  };
-
-  std::shared_ptr<const Verdict> verdict() const EXCLUDES(mutex_);
+  std::shared_ptr<const GateVerdict> verdict() const EXCLUDES(mutex_);
   void follow_links();
   void follow_containers() EXCLUDES(mutex_);
   void gate_terminals(OutputCensus& census) EXCLUDES(terminals_mutex_);
   void publish(OutputCensus census) REQUIRES(mutex_);
-  void kill_unsealed_bypassers(const Verdict& next) REQUIRES(mutex_);
+  void kill_unsealed_bypassers(const GateVerdict& next) REQUIRES(mutex_);
 
   ContainerWatch& watch_;
   const ContainerFence& fence_;
@@ -63,7 +53,7 @@ class ContainerGate final : public HeldOutput {
   mutable Mutex mutex_;
   // Why it is not open.
   std::string lack_ GUARDED_BY(mutex_);
-  std::shared_ptr<const Verdict> verdict_ GUARDED_BY(mutex_) = std::make_shared<Verdict>();
+  std::shared_ptr<const GateVerdict> verdict_ GUARDED_BY(mutex_) = std::make_shared<GateVerdict>();
   std::set<std::filesystem::path> sockets_ GUARDED_BY(mutex_);
   // By their containers. Each claim is the run in which a WAL bypasses FUSE.
   std::map<std::string, std::weak_ptr<std::shared_ptr<ContainerTerminals>>> bypassers_

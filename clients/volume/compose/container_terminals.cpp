@@ -8,6 +8,7 @@ namespace quorate::volume {
 namespace {
 
 constexpr std::chrono::seconds kProcessMemory{1};
+constexpr std::chrono::milliseconds kTerminalStartTime{1};
 
 // Returns 0 if the thread is gone.
 pid_t id_in_status(pid_t thread, std::string_view field) {
@@ -34,6 +35,14 @@ ContainerTerminals::State ContainerTerminals::look() {
     children_.insert(each);
   }
   return State::none;
+}
+
+bool ContainerTerminals::has_any_lately() {
+  const SteadyTime now = SteadyTime::clock::now();
+  if (now < has_none_until_.load()) return false;
+  if (look() == State::open) return true;
+  has_none_until_ = now + kTerminalStartTime;
+  return false;
 }
 
 bool ContainerTerminals::is_of_service(pid_t thread) const {

@@ -7,6 +7,7 @@
 
 #include <sys/types.h>
 
+#include <atomic>
 #include <filesystem>
 #include <set>
 
@@ -25,12 +26,15 @@ class ContainerTerminals {
 
   pid_t init() const { return init_; }
   State look() EXCLUDES(mutex_);
+  // Whether one was open 1 ms ago or later. A new one needs several to start its program.
+  bool has_any_lately() EXCLUDES(mutex_);
   // Whether the thread is of the first process, or of one that descends from that.
   bool is_of_service(pid_t thread) const;
 
  private:
   const std::filesystem::path cgroup_;
   const pid_t init_;
+  std::atomic<SteadyTime> has_none_until_{};
   Mutex mutex_;
   // Those whose parents are in the container. They are forgotten before their ids can come again.
   std::set<pid_t> children_ GUARDED_BY(mutex_);

@@ -67,6 +67,7 @@ template <typename Place>
 OwnedDescriptor socket_at(int family, int type, const Place& place) {
   OwnedDescriptor socket(::socket(family, type | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
   const bool is_bound =
+      socket.is_open() &&
       ::bind(socket.get(), reinterpret_cast<const sockaddr*>(&place), sizeof(place)) == 0;
   return is_bound ? std::move(socket) : OwnedDescriptor();
 }
@@ -84,7 +85,8 @@ OwnedDescriptor socket_of_machine() {
   place.sin_family = AF_INET;
   place.sin_port = htons(kProbeUdpPort);
   OwnedDescriptor socket = socket_at(AF_INET, SOCK_DGRAM, place);
-  ::setsockopt(socket.get(), SOL_SOCKET, SO_BINDTOIFINDEX, &kProbeBridge, sizeof(int));
+  if (socket.is_open())
+    ::setsockopt(socket.get(), SOL_SOCKET, SO_BINDTOIFINDEX, &kProbeBridge, sizeof(int));
   return socket;
 }
 
@@ -99,6 +101,7 @@ bool holds_a_probe(PacketQueue& queue) {
   const OwnedDescriptor sender = socket_behind_port(kProbePort);
   const OwnedDescriptor neighbour = socket_behind_port(kProbeNeighbourPort);
   const OwnedDescriptor machine = socket_of_machine();
+  if (!sender.is_open() || !neighbour.is_open() || !machine.is_open()) return false;
   const auto send = [&sender] {
     ::send(sender.get(), kProbeFrame.data(), kProbeFrame.size(), 0);
     std::this_thread::sleep_for(kProbePause);
