@@ -3,7 +3,7 @@
 #
 #   faults    kills, power cuts, damaged files and lost members; the C++ tests of clusters and of the SQLite engine
 #   mounts    real mounts and volumes
-#   docker    one Compose project on machines with a real Docker
+#   docker    one Compose project, and the packet gate, on machines with a real Docker
 #   controls  every negative control of the three simulators, and seeds that follow from the commit's hash
 #   stored    what all earlier releases have stored
 #   surface   the cheap tests of the API, the commands and the manual that need no browser or further server

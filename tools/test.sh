@@ -81,9 +81,11 @@ use_headless_shell() {
 
 # run_pytest GROUP REPORT
 run_pytest() {
-  local workers=()
+  local workers=() limit_s=$GROUP_TIMEOUT_S
+  # Its tests run one at a time, and take half an hour on a quiet computer.
+  [[ $1 != machines ]] || limit_s=$((2 * GROUP_TIMEOUT_S))
   if [[ -n ${WORKERS[$1]:-} && ($suite != usual || $1 == api) ]]; then workers=(-n "${WORKERS[$1]}" --dist loadfile); fi
-  timeout "$GROUP_TIMEOUT_S" /usr/bin/python3 -m pytest -q -p no:cacheprovider -p tests.suites --suite="$suite" \
+  timeout "$limit_s" /usr/bin/python3 -m pytest -q -p no:cacheprovider -p tests.suites --suite="$suite" \
     -p tests.live_directories -r fEsx --durations 20 --junitxml="$2" --timeout "$TEST_TIMEOUT_S" \
     "${workers[@]}" "${pytest_options[@]}" "tests/$1"
 }

@@ -51,6 +51,7 @@ REJOIN = "nft delete table inet apart"
 SIGNAL = f"systemctl kill --kill-who main {UNIT} -s"
 # In that moment, the application has changes that the cluster lacks.
 APART = f"{ISOLATE}; sleep 0.3"
+RELOAD = f"{APART}; iptables-save >rules; nft flush ruleset; {ISOLATE}; iptables-restore <rules"
 
 
 def script(text):
@@ -68,8 +69,7 @@ FAULTS = {
     "cut off from the cluster": (script(ISOLATE), script(REJOIN), True),
     "paused host": (script(f"{SIGNAL} STOP"), script(f"{SIGNAL} CONT"), True),
     "killed host": (script(f"{APART}; {SIGNAL} KILL"), script(REJOIN), True),
-    "reloaded firewall": (script(f"{APART}; iptables-save >rules; nft flush ruleset; {ISOLATE}; iptables-restore <rules"),
-                          script(f"{REJOIN}; systemctl restart docker"), True),
+    "reloaded firewall": (script(RELOAD), script(f"{REJOIN}; systemctl restart docker"), True),
     "restarted Docker": (script("systemctl restart docker"), script("true"), False),
 }
 

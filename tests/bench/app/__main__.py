@@ -152,8 +152,9 @@ def main() -> None:
     add("--parts", nargs="+", choices=[*LOADS, *FILE_PARTS],
         default=["transfer", "transfers", "pages", "uploads", *FILE_PARTS], metavar="PART",
         help="%(choices)s. transfer has one client; reads and the last four run only without a delay")
-    add("--targets", nargs="+", choices=TARGETS, default=[each for each in TARGETS if each not in ("shared", "compose")],
-        metavar="TARGET", help="%(choices)s. commit, fsync and response are volumes; mount and shared are mounts; "
+    add("--targets", nargs="+", choices=TARGETS, metavar="TARGET",
+        default=[each for each in TARGETS if each not in ("shared", "compose")],
+        help="%(choices)s. commit, fsync and response are volumes; mount and shared are mounts; "
         "compose is a container on a volume, and needs root")
     add("--delays", nargs="+", type=int, choices=range(101), default=[0, 2], metavar="MS",
         help="of each direction between the nodes, and between the service and them")
