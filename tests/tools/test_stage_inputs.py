@@ -31,7 +31,7 @@ def readers(graph):
 @pytest.mark.parametrize(("path", "stages"), [
     ("CONTRIBUTING.md", set()),
     ("docs/guides/undo.md", {"api", "packages", "image"}),
-    ("docs/start/compose.md", {"api", "packages", "image", "machines"}),
+    ("docs/start/compose.md", {"api", "bench", "packages", "image", "machines"}),
     ("docs/reference/mounts.md", {"api", "packages", "image", "mount", *SANITIZED}),
     ("CHANGELOG.md", {"packages", "machines", "image", "build-image", "gcc"}),
     ("tests/cluster/test_witness.py", {"cluster", "lint-new"}),
