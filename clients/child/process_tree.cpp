@@ -59,11 +59,16 @@ std::vector<ThreadState> threads_of(pid_t process) {
   return threads;
 }
 
+pid_t id_in_status(pid_t thread, std::string_view field) {
+  return whole_number<pid_t>(
+             status_field("/proc/" + std::to_string(thread), std::string(field) + ":\t"))
+      .value_or(0);
+}
+
 bool descends_from(pid_t root, pid_t thread) {
   constexpr int kMaxGenerations = 100;
   for (int generation = 0; generation < kMaxGenerations && thread > 0; ++generation) {
-    thread =
-        whole_number<pid_t>(status_field("/proc/" + std::to_string(thread), "PPid:\t")).value_or(0);
+    thread = id_in_status(thread, "PPid");
     if (thread == root) return true;
   }
   return false;

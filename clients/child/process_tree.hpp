@@ -24,6 +24,9 @@ struct ThreadState {
 // Returns nothing if the process is gone.
 std::vector<ThreadState> threads_of(pid_t process);
 
+// Reads a field of its status, such as "PPid". Returns 0 if the thread is gone.
+pid_t id_in_status(pid_t thread, std::string_view field);
+
 // Takes the id of any thread. False in any doubt.
 bool descends_from(pid_t root, pid_t thread);
 

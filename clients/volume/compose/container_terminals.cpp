@@ -1,6 +1,5 @@
 #include "clients/volume/compose/container_terminals.hpp"
 
-#include "base/util/whole_number.hpp"
 #include "clients/child/process_tree.hpp"
 #include "clients/volume/compose/container_cgroups.hpp"
 
@@ -9,13 +8,6 @@ namespace {
 
 constexpr std::chrono::seconds kProcessMemory{1};
 constexpr std::chrono::milliseconds kTerminalStartTime{1};
-
-// Returns 0 if the thread is gone.
-pid_t id_in_status(pid_t thread, std::string_view field) {
-  return whole_number<pid_t>(
-             child::line_after("/proc/" + std::to_string(thread) + "/status", field))
-      .value_or(0);
-}
 
 }  // namespace
 
@@ -29,7 +21,7 @@ ContainerTerminals::State ContainerTerminals::look() {
   }
   for (const pid_t each : present) {
     if (children_.contains(each)) continue;
-    if (const pid_t parent = id_in_status(each, "PPid:\t");
+    if (const pid_t parent = child::id_in_status(each, "PPid");
         parent != 0 && !present.contains(parent))
       return State::open;
     children_.insert(each);
@@ -46,7 +38,7 @@ bool ContainerTerminals::has_any_lately() {
 }
 
 bool ContainerTerminals::is_of_service(pid_t thread) const {
-  return id_in_status(thread, "Tgid:\t") == init_ || child::descends_from(init_, thread);
+  return child::id_in_status(thread, "Tgid") == init_ || child::descends_from(init_, thread);
 }
 
 }  // namespace quorate::volume

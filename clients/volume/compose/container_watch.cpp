@@ -85,7 +85,7 @@ bool ContainerWatch::is_included(const ListedContainer& container) const {
 }
 
 // With COMPOSE_FILE in its .env, the containers of the project at the top name another directory.
-std::string ContainerWatch::path_of(const Known& container) const {
+std::string ContainerWatch::path_of(const MarkedContainer& container) const {
   const auto top = included_.find(kTopPath);
   const bool is_of_top = !container.path.empty() && top != included_.end() &&
                          top->second.project == container.listed.project;
@@ -117,7 +117,7 @@ Result<std::vector<ListedContainer>> ContainerWatch::list() {
     if (!place.uses_directory && !is_included(each)) continue;
     own.push_back(each);
     const bool is_new = !known_.contains(each.id);
-    Known& known = known_[each.id];
+    MarkedContainer& known = known_[each.id];
     known = {.listed = each, .path = place.path, .mark = is_new ? ++news_.changes : known.mark};
     if (fence_ != nullptr && is_new) fence_->add(each.id);
     if (fence_ == nullptr && each.is_running && has_processes({each.id})) {

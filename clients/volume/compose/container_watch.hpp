@@ -85,7 +85,6 @@ class ContainerWatch {
     // Of the project that has created it. Empty unless that is in the volume.
     std::string path = {};
   };
-  using Known = MarkedContainer;
   struct Included {
     std::string project;
     std::set<std::string> volumes;
@@ -93,7 +92,7 @@ class ContainerWatch {
 
   Place place_of(const ListedContainer& container) const;
   bool is_included(const ListedContainer& container) const REQUIRES(mutex_);
-  std::string path_of(const Known& container) const REQUIRES(mutex_);
+  std::string path_of(const MarkedContainer& container) const REQUIRES(mutex_);
   ContainerIds known_ids() const REQUIRES(mutex_);
   SteadyTime follow_events() EXCLUDES(mutex_);
   SteadyTime await_end_of_daemon() EXCLUDES(mutex_);
@@ -110,7 +109,7 @@ class ContainerWatch {
   const ContainerFence* fence_ GUARDED_BY(mutex_) = nullptr;
   // By their paths.
   std::map<std::string, Included> included_ GUARDED_BY(mutex_);
-  std::map<std::string, Known> known_ GUARDED_BY(mutex_);
+  std::map<std::string, MarkedContainer> known_ GUARDED_BY(mutex_);
   // For all containers of the machine, by id and number of mounts.
   std::map<std::string, Place> places_ GUARDED_BY(mutex_);
   // When each call of list() that follows links has begun to.

@@ -51,6 +51,7 @@ Result<ContainerMounts> examine_mounts(const std::vector<ContainerMount>& mounts
                                        const std::filesystem::path& top) {
   ContainerMounts found;
   std::vector<ContainerMount> outside;
+  const std::vector<fuse::MountedFileSystem> mounted = fuse::list_mounted();
   for (ContainerMount each : mounts) {
     if (each.is_anonymous()) continue;
     if (!each.volume.empty()) {
@@ -69,7 +70,7 @@ Result<ContainerMounts> examine_mounts(const std::vector<ContainerMount>& mounts
     }
     found.inside.push_back({.path = ("/" / *path).lexically_normal(), .volume = each.volume});
     // A bind includes the file systems that are mounted below it.
-    for (const fuse::MountedFileSystem& other : fuse::list_mounted()) {
+    for (const fuse::MountedFileSystem& other : mounted) {
       if (each.is_writable && other.directory != top &&
           is_within(other.directory, (top / *path).lexically_normal()))
         found.way_out = "can write to " + other.directory.string();

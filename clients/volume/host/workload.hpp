@@ -46,7 +46,7 @@ class Workload {
   virtual void reap_others() = 0;
 
   virtual Result<void> start(WorkloadSurroundings surroundings) = 0;
-  // See VolumeCalls::BeforeReading. It may come before start().
+  // See CallerHooks::before_reading. It may come before start().
   virtual void prepare_reading(InodeId /*inode*/, pid_t /*thread*/) {}
   // Null unless it has one. That holds from stand_by() on, and any thread may ask.
   virtual HeldOutput* held_output() { return nullptr; }
