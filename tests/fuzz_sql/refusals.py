@@ -12,6 +12,7 @@ from .schema import quote
 ALONE = "what would be lost as a transaction of its own"
 HIDDEN = "a temporary table that hides another at the end"
 DROP_TABLE = "DROP TABLE that changes other tables"
+QUOTED_STRING = "a string in double quotes"
 # By reason: the error codes, and a pattern that the statement must have.
 REFUSALS = {
     "outside the database": (
@@ -33,6 +34,7 @@ REFUSALS = {
     ),
     "the cluster's tables": (("forbidden_sql",), r"(?<!')\b_cluster_"),
     DROP_TABLE: (("constraint_failed",), r"^DROP TABLE "),
+    QUOTED_STRING: (("sql_error",), '"'),
 }
 
 
@@ -57,7 +59,8 @@ def find_reason(failure: Failure, statements: list[Json], plain: PlainSqlite) ->
     for reason in matching_reasons(failure.code, refused, statements):
         if len(plain.try_out(before).results) < len(before):
             return None
-        if reason != DROP_TABLE or drop_changes_other_table(failure, before, refused, plain):
+        confirm = {DROP_TABLE: drop_changes_other_table, QUOTED_STRING: names_no_column}.get(reason)
+        if confirm is None or confirm(failure, before, refused, plain):
             return reason
     return None
 
@@ -69,6 +72,16 @@ def ends_with_hidden_table(statements: list[Json], plain: PlainSqlite) -> bool:
         "expect_rows": 1,
     }
     return len(plain.try_out([*statements, hidden]).results) > len(statements)
+
+
+def names_no_column(failure: Failure, before: list[Json], refused: Json, plain: PlainSqlite) -> bool:
+    """Whether plain SQLite lacks that column too, once its name cannot be a string. Another client may have renamed it."""
+    named = re.match(r'no such column: "(.*)" - should this be a string', failure.detail or "")
+    if named is None:
+        return False
+    strict = {**refused, "sql": refused["sql"].replace(f'"{named[1]}"', f"`{named[1]}`")}
+    own = plain.try_out([*before, strict]).failure
+    return own is not None and own.detail == f"no such column: {named[1]}"
 
 
 def drop_changes_other_table(failure: Failure, before: list[Json], drop: Json, plain: PlainSqlite) -> bool:

@@ -24,7 +24,7 @@ from .files import compare_files
 from .history import Request
 from .outcomes import Failure, Json, Outcome
 from .plain_sqlite import PlainSqlite
-from .refusals import DROP_TABLE
+from .refusals import DROP_TABLE, QUOTED_STRING
 from .schema import Schema
 from .transactions import transaction
 from .values import LARGEST
@@ -194,6 +194,18 @@ def test_drop_table_is_refused_only_if_it_changes_another_table(server: Server) 
     server.run("DELETE FROM child")
     server.refuse(failure, "DROP TABLE t")
     assert server.compare()
+
+
+def test_a_name_in_double_quotes_is_refused_only_if_it_is_no_column(server: Server) -> None:
+    def refuse(name: str) -> None:
+        detail = f'no such column: "{name}" - should this be a string literal in single-quotes?'
+        server.refuse(Failure("sql_error", 1, detail), f'DELETE FROM t WHERE "{name}" = 1')
+
+    refuse("naïve")
+    assert server.compare() is None
+    assert server.counts[f"refused: {QUOTED_STRING}"] == 1
+    refuse("b")
+    assert server.compare() is not None
 
 
 def test_the_largest_row_id_alone_excuses_nothing(server: Server) -> None:
