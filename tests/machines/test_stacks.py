@@ -256,6 +256,8 @@ def test_a_typo_and_a_crash_loop_hold_up_nothing_else_and_cause_no_flood(lab, ma
     told = [each["message"] for each in phone.messages()[before:] if "fail" in each["title"]]
     assert sorted(text.split()[1] for text in told) == ["added", "changed"], told
     assert re.search("Project managed: A takeover would fail.*nonsense", owner.run("quorate status", status=1))
+    add_project(owner, "changed")
+    eventually(lambda: projects_of(owner)["changed"] == "running", timeout_s=2 * PATIENCE_S)
     for name in "added", "changed", "managed", "stopped":
         add_project(owner, name)
         compose_in(owner, name, "down")
