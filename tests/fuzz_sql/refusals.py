@@ -75,7 +75,7 @@ def ends_with_hidden_table(statements: list[Json], plain: PlainSqlite) -> bool:
 
 
 def names_no_column(failure: Failure, before: list[Json], refused: Json, plain: PlainSqlite) -> bool:
-    """Whether plain SQLite lacks that column too, once its name cannot be a string. Another client may have renamed it."""
+    """Whether plain SQLite lacks that column too, once its name cannot be a string. It may just have been renamed."""
     named = re.match(r'no such column: "(.*)" - should this be a string', failure.detail or "")
     if named is None:
         return False
